@@ -10,7 +10,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.http.access.Rule;
-import io.trivet.server.http.connection.ClientConnections;
+import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.PercentEncoding;
@@ -35,15 +35,13 @@ final class AccessGuard {
 
     private final Limits limits;
     private final Authenticator authenticator;
-    private final ClientConnections connections;
     private final HostPolicy hosts;
     private final RateLimit rate;
     private volatile @Nullable ClusterService cluster;
 
-    AccessGuard(Scheduler scheduler, NodeConfig config, Authenticator authenticator, ClientConnections connections) {
+    AccessGuard(Scheduler scheduler, NodeConfig config, Authenticator authenticator) {
         this.limits = config.limits();
         this.authenticator = authenticator;
-        this.connections = connections;
         this.hosts = new HostPolicy(config, this::members);
         this.rate = new RateLimit(scheduler, limits.rate());
     }
@@ -156,7 +154,7 @@ final class AccessGuard {
         if (known == null) {
             known = new Credentials(
                     authorization(exchange),
-                    authenticator.usesCertificates() ? connections.certificateName(exchange) : null);
+                    authenticator.usesCertificates() ? ClientConnection.certificateName(exchange) : null);
             exchange.putAttachment(CREDENTIALS, known);
         }
         return known;

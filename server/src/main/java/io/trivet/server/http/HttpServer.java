@@ -114,7 +114,7 @@ public final class HttpServer {
         connections = new ClientConnections(scheduler, config, tls, opened, memory);
         lasting = new LastingResponses();
         load = new RequestLoad(scheduler, config);
-        access = new AccessGuard(scheduler, config, authenticator, connections);
+        access = new AccessGuard(scheduler, config, authenticator);
         dispatcher = new Dispatcher(
                 scheduler,
                 config,

@@ -1,10 +1,7 @@
 package io.trivet.server.http.connection;
 
 import io.trivet.server.transport.IoThreads;
-import java.io.IOException;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.xnio.XnioIoThread;
 
 /**
@@ -14,7 +11,6 @@ import org.xnio.XnioIoThread;
  * pings. Used by the I/O thread only.
  */
 final class BandwidthPings {
-    private static final Logger LOG = LoggerFactory.getLogger(BandwidthPings.class);
 
     private static final long PAYLOAD = 0x02041010090E0707L;
 
@@ -49,10 +45,6 @@ final class BandwidthPings {
     private void acknowledge() {
         isHolding = false;
         sentBefore = sink.sentBytes();
-        try {
-            sink.add(Http2Frame.pingAck(PAYLOAD));
-        } catch (IOException e) {
-            LOG.debug("a client has left", e);
-        }
+        sink.offer(Http2Frame.pingAck(PAYLOAD));
     }
 }

@@ -95,10 +95,7 @@ public final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceC
         while (at < end && state != State.ENDED) {
             if (state == State.DATA) {
                 int count = (int) Math.min(left, end - at);
-                into.duplicate()
-                        .limit(kept + count)
-                        .position(kept)
-                        .put(into.duplicate().limit(at + count).position(at));
+                into.put(kept, into, at, count);
                 kept += count;
                 at += count;
                 left -= count;
@@ -111,8 +108,7 @@ public final class ChunkedBody extends AbstractStreamSourceConduit<StreamSourceC
             }
         }
         if (at < end) {
-            ByteBuffer rest = ByteBuffer.allocate(end - at);
-            rest.put(into.duplicate().limit(end).position(at)).flip();
+            ByteBuffer rest = ByteBuffer.allocate(end - at).put(0, into, at, end - at);
             ((HttpServerConnection) exchange.getConnection()).ungetRequestBytes(new ImmediatePooledByteBuffer(rest));
         }
         into.position(kept);

@@ -137,8 +137,9 @@ public final class ClientConnection {
         certificateName = name;
     }
 
-    @Nullable String certificateName() {
-        return certificateName;
+    /** The common name of the client certificate of a request; null if the client presented none. */
+    public static @Nullable String certificateName(HttpServerExchange exchange) {
+        return of(exchange).certificateName;
     }
 
     /**
@@ -209,7 +210,7 @@ public final class ClientConnection {
                 : Objects.requireNonNull(Http2Requests.of(exchange)).client;
     }
 
-    private static boolean isHttp1(HttpServerExchange exchange) {
+    static boolean isHttp1(HttpServerExchange exchange) {
         return exchange.getConnection() instanceof AbstractServerConnection;
     }
 
@@ -367,15 +368,7 @@ public final class ClientConnection {
         } else if (frames != null && !isPinged && now - lastSeenAt > timeout / 2) {
             isPinged = true;
             pingedAt = now;
-            ping(frames);
-        }
-    }
-
-    private static void ping(Http2Sink client) {
-        try {
-            client.ping();
-        } catch (IOException e) {
-            LOG.debug("a client has left", e);
+            frames.ping();
         }
     }
 
@@ -410,7 +403,7 @@ public final class ClientConnection {
         } else if (!isStopAnnounced) {
             isStopAnnounced = true;
             sendAway();
-            ping(http2Sink);
+            http2Sink.ping();
         }
         return http2Sink.isPingAcknowledged();
     }

@@ -157,11 +157,6 @@ public final class ClientConnections {
         return () -> grpc == Grpc.ALL || (grpc == Grpc.LEADERLESS && hasWaited.get());
     }
 
-    /** The common name of the client certificate of a request; null if the client presented none. */
-    public @Nullable String certificateName(HttpServerExchange exchange) {
-        return ClientConnection.of(exchange).certificateName();
-    }
-
     /**
      * Whether a request over HTTP/2 may be handled. Otherwise its stream is refused, so its client knows that it had no
      * effect; gRPC clients retry by themselves. Must be called on the I/O thread, before anything else is done with the

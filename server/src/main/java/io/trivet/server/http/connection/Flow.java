@@ -4,7 +4,6 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.flow.Transfers;
 import io.undertow.server.HttpServerExchange;
-import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderValues;
 import java.time.Duration;
@@ -67,7 +66,7 @@ public final class Flow implements RequestMemory.Client {
 
     /** The memory that a response with this much content needs while it waits for its client. */
     public static long responseBytes(HttpServerExchange exchange, long content) {
-        return content + (isHttp1(exchange) ? 0 : FlowLimits.FRAME_BUFFER_BYTES);
+        return content + (ClientConnection.isHttp1(exchange) ? 0 : FlowLimits.FRAME_BUFFER_BYTES);
     }
 
     /**
@@ -89,19 +88,16 @@ public final class Flow implements RequestMemory.Client {
         CompletableFuture<Void> left = departure;
         return (left != null && left.isDone())
                 || !client.isOpen()
-                || !(isHttp1(exchange) || client.streams.isResponseOpen(Http2Requests.stream(exchange)));
+                || !(ClientConnection.isHttp1(exchange)
+                        || client.streams.isResponseOpen(Http2Requests.stream(exchange)));
     }
 
     /** Must be called on the I/O thread, before the endpoint. */
     public void workBegins() {
         memory.workBegins();
-        if (isHttp1(exchange)) {
+        if (ClientConnection.isHttp1(exchange)) {
             departure();
         }
-    }
-
-    private static boolean isHttp1(HttpServerExchange exchange) {
-        return exchange.getConnection() instanceof HttpServerConnection;
     }
 
     /**
@@ -125,7 +121,7 @@ public final class Flow implements RequestMemory.Client {
     public CompletableFuture<Void> departure() {
         CompletableFuture<Void> left = departure == null ? new CompletableFuture<>() : departure;
         departure = left;
-        if (exchange.isRequestComplete() || !isHttp1(exchange)) {
+        if (exchange.isRequestComplete() || !ClientConnection.isHttp1(exchange)) {
             DepartureMonitor.watch(exchange, () -> left.complete(null));
         }
         if (hasLeft()) {

@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.xnio.conduits.AbstractStreamSinkConduit;
 import org.xnio.conduits.StreamSinkConduit;
 
@@ -15,6 +17,8 @@ import org.xnio.conduits.StreamSinkConduit;
  * unchanged. Thread-safe.
  */
 final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
+    private static final Logger LOG = LoggerFactory.getLogger(Http2Sink.class);
+
     /** How many bytes a client may send at first, over all streams (RFC 9113, 6.9.2). */
     private static final int FIRST_WINDOW = 65_535;
 
@@ -92,9 +96,9 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         add(Http2Frame.of(Http2Frame.GOAWAY, 0, lastStreamId, Http2Frame.NO_ERROR));
     }
 
-    synchronized void ping() throws IOException {
+    synchronized void ping() {
         pings++;
-        add(Http2Frame.of(Http2Frame.PING, 0, 0, 0));
+        offer(Http2Frame.of(Http2Frame.PING, 0, 0, 0));
     }
 
     synchronized void pingAcknowledged() {
@@ -111,6 +115,15 @@ final class Http2Sink extends AbstractStreamSinkConduit<StreamSinkConduit> {
         added.add(whole);
         if (!writeAdded()) {
             next.resumeWrites(); // Undertow then flushes
+        }
+    }
+
+    /** Like {@link #add}, for a frame that does not matter if the client has left. */
+    void offer(ByteBuffer whole) {
+        try {
+            add(whole);
+        } catch (IOException e) {
+            LOG.debug("a client has left", e);
         }
     }
 
