@@ -1,9 +1,10 @@
 package io.trivet.server.http.load;
 
+import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.ImmutableList;
 import io.trivet.server.concurrent.Scheduler;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -26,7 +27,7 @@ final class SlowRequests {
     private final Scheduler scheduler;
     private final Consumer<String> log;
     private final Executor writer;
-    private final Deque<SlowRequest> last = new ArrayDeque<>();
+    private final Queue<SlowRequest> last = EvictingQueue.create(KEPT);
     private long second;
     private int lines;
     private int others;
@@ -59,16 +60,13 @@ final class SlowRequests {
     }
 
     private SlowRequest keep(SlowRequest request) {
-        if (last.size() == KEPT) {
-            last.removeLast();
-        }
-        last.addFirst(request);
+        last.add(request);
         return request;
     }
 
     /** The requests that were logged last, newest first. */
     synchronized List<SlowRequest> last() {
-        return List.copyOf(last);
+        return ImmutableList.copyOf(last).reverse();
     }
 
     private boolean write(String line) {
