@@ -142,7 +142,7 @@ final class Routes {
         WatchHandler watch = new WatchHandler(services, responseLimits);
         ClusterHandler node = new ClusterHandler(services.cluster(), services.tokens(), monitor);
         TakeoverHandler takeover = new TakeoverHandler(services.cluster());
-        SnapshotHandler snapshot = new SnapshotHandler(services, config.http().idleTimeout());
+        SnapshotHandler snapshot = new SnapshotHandler(services.backups(), responseLimits);
         ArchiveHandler archive = new ArchiveHandler(services);
         LogLevelHandler logLevel = new LogLevelHandler(services.logLevels(), config.nodeId());
         CompletableFuture<Response> description =

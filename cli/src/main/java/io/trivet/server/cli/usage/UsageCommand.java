@@ -93,7 +93,7 @@ public final class UsageCommand extends RecordCommand {
 
     private void show(UsageReport report) throws IOException {
         if (isJson) {
-            byte[] line = Json.line(json -> UsageHandler.write(json, report));
+            byte[] line = Json.line(UsageHandler.json(report));
             terminal.printJson(new String(line, StandardCharsets.UTF_8).strip());
         } else {
             terminal.println(UsageText.of(report));

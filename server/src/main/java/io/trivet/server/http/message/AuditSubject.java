@@ -22,12 +22,8 @@ public record AuditSubject(ObjectNode fields, boolean isRead) {
     private static final String RECORDS = "/v1/kv/";
     private static final List<String> PATHS_OF_KEYS = List.of(RECORDS, "/v1/locks/");
 
-    /** The subjects of a request whose path and query do not name them. */
-    public static final AttachmentKey<Subjects> OF_BODY = AttachmentKey.create(Subjects.class);
-
-    /** Supplies a request's subjects. Called only when the request is recorded. */
-    @FunctionalInterface
-    public interface Subjects extends Supplier<List<AuditSubject>> {}
+    /** The subjects of a request whose path and query do not name them. Called only when the request is recorded. */
+    public static final AttachmentKey<Supplier<List<AuditSubject>>> OF_BODY = AttachmentKey.create(Supplier.class);
 
     /** The subject of a request that is about no key, or every key. */
     public static AuditSubject none() {
@@ -86,7 +82,7 @@ public record AuditSubject(ObjectNode fields, boolean isRead) {
 
     /** The subjects of a request: those that its handler has set, or else what its path or query names. */
     public static List<AuditSubject> of(HttpServerExchange exchange, String path) {
-        Subjects named = exchange.getAttachment(OF_BODY);
+        Supplier<List<AuditSubject>> named = exchange.getAttachment(OF_BODY);
         if (named != null) {
             return named.get();
         }

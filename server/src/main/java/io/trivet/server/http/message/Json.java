@@ -37,10 +37,6 @@ public final class Json {
         return MAPPER.createObjectNode();
     }
 
-    static byte[] bytes(JsonNode node) {
-        return bytes(json -> json.writeTree(node));
-    }
-
     static byte[] bytes(Content content) {
         return bytes(MAPPER, content);
     }

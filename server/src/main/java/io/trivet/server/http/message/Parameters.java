@@ -65,6 +65,20 @@ public final class Parameters {
         return value == null ? null : text(value, "value of " + name);
     }
 
+    /** @param absent the default when the parameter is missing */
+    public long number(String name, long min, long max, long absent) {
+        String text = text(name);
+        if (text == null) {
+            return absent;
+        } else if (!text.matches("0|[1-9][0-9]{0,17}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+            throw ErrorResponses.badRequest(
+                    "invalid_parameter",
+                    name + " must be a whole number from " + min + (max == Long.MAX_VALUE ? "" : " to " + max)
+                            + ", but is '" + text + "'");
+        }
+        return Long.parseLong(text);
+    }
+
     private static String text(byte[] bytes, String what) {
         String text = Json.text(bytes);
         if (text == null) {

@@ -9,8 +9,6 @@ import io.trivet.statemachine.storage.KeyRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records in JSON: UTF-8 text as it is, everything else in base64. */
@@ -63,27 +61,6 @@ public final class RecordJson {
             json.writeUTF8String(bytes, 0, bytes.length);
         } else {
             json.writeBinaryField(name + ENCODED, bytes);
-        }
-    }
-
-    /** Writes the list {@code name}, followed by {@code name_base64} if some elements are not UTF-8. */
-    public static void write(JsonGenerator json, String name, List<byte[]> all) throws IOException {
-        List<byte[]> encoded = new ArrayList<>();
-        json.writeArrayFieldStart(name);
-        for (byte[] bytes : all) {
-            if (Utf8.isWellFormed(bytes)) {
-                json.writeUTF8String(bytes, 0, bytes.length);
-            } else {
-                encoded.add(bytes);
-            }
-        }
-        json.writeEndArray();
-        if (!encoded.isEmpty()) {
-            json.writeArrayFieldStart(name + ENCODED);
-            for (byte[] bytes : encoded) {
-                json.writeBinary(bytes);
-            }
-            json.writeEndArray();
         }
     }
 

@@ -18,11 +18,12 @@ import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
-import io.undertow.util.Methods;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A request as the endpoints see it. Every accessor checks what it reads, and throws a 400 if that is not valid. */
@@ -94,10 +95,6 @@ public final class Request {
 
     public static boolean onlyReads(HttpServerExchange exchange) {
         return exchange.getAttachment(ONLY_READS) != null;
-    }
-
-    public boolean isPut() {
-        return exchange.getRequestMethod().equals(Methods.PUT);
     }
 
     /** The method, such as {@code PUT}. */
@@ -346,7 +343,7 @@ public final class Request {
     }
 
     /** Sets the request's subjects for the audit log, where its path and query do not name them. */
-    public void setSubjects(AuditSubject.Subjects subjects) {
+    public void setSubjects(Supplier<List<AuditSubject>> subjects) {
         exchange.putAttachment(AuditSubject.OF_BODY, subjects);
     }
 

@@ -7,7 +7,6 @@ import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -48,9 +47,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
         if (entries.isEmpty() || entries.size() > MAX_PERMISSIONS) {
             throw json.wrong("allow", "must have 1 to " + MAX_PERMISSIONS + " entries");
         }
-        List<Permission> allow = new ArrayList<>();
-        entries.forEach(entry -> allow.add(permission(request, entry)));
-        return allow;
+        return entries.stream().map(entry -> permission(request, entry)).toList();
     }
 
     private static Permission permission(Request request, JsonObject json) {

@@ -133,7 +133,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Even
     }
 
     private byte[] message(String event, long id, ObjectNode json) {
-        return message(event, id, "", Json.bytes(json), "");
+        return message(event, id, "", Json.bytes(out -> out.writeTree(json)), "");
     }
 
     /** Frames a message whose JSON comes in three pieces, of which the middle one may be long. */

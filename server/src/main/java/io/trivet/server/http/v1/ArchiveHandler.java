@@ -9,7 +9,6 @@ import io.trivet.server.raft.read.LogPage;
 import io.trivet.server.service.ReadOptions;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -34,19 +33,13 @@ public final class ArchiveHandler {
     }
 
     private static OptionalLong after(Request request) {
-        String after = request.parameters().text("after");
-        if (after == null) {
-            return OptionalLong.empty();
-        } else if (!after.matches("[0-9]{1,18}")) {
-            throw ErrorResponses.badRequest("invalid_parameter", "after must be a log index, a whole number from 0");
-        }
-        return OptionalLong.of(Long.parseLong(after));
+        long after = request.parameters().number("after", 0, Long.MAX_VALUE, -1);
+        return after < 0 ? OptionalLong.empty() : OptionalLong.of(after);
     }
 
     private Response response(LogPage page, Instant time, ReadOptions options) {
-        Map<String, String> headers = new LinkedHashMap<>(Map.of("Kv-Revision", String.valueOf(page.revision())));
-        KvHandler.putConsistency(
-                headers, options.consistency(), services.access().staleness());
+        Map<String, String> headers = KvHandler.readHeaders(
+                page.revision(), options.consistency(), services.access().staleness());
         byte[] body = LogPageFormat.encode(
                 services.cluster().clusterId(), services.cluster().incarnation().id(), time, page);
         return new Response(200, headers, "application/octet-stream", body);

@@ -77,7 +77,8 @@ public final class JsonKvHandler {
     private static Map<String, String> setHeaders(Request request, Outcome ended) {
         Map<String, String> headers = new LinkedHashMap<>();
         Outcome outcome = Idempotency.requireDone(ended, headers);
-        if (!request.isPut()) { // after a PUT, the ETag would have to be that of the JSON (RFC 9110, section 9.3.4)
+        // After a PUT, the ETag would have to be that of the JSON (RFC 9110, section 9.3.4).
+        if (!request.method().equals("PUT")) {
             headers.put("ETag", EntityTags.of(outcome.revision()));
         }
         return headers;

@@ -79,10 +79,9 @@ public final class KvHandler {
         return new Response(200, headers, record.contentType(), record.value());
     }
 
-    /** The headers of every response to a read. */
+    /** The headers of every response to the read of a key. */
     static Map<String, String> readHeaders(KvRead read) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Kv-Revision", String.valueOf(read.revision()));
+        Map<String, String> headers = readHeaders(read.revision(), read.consistency(), read.staleness());
         KeyRecord record = read.record();
         if (record != null) {
             headers.put("ETag", EntityTags.of(record.modRevision()));
@@ -100,17 +99,20 @@ public final class KvHandler {
                 headers.put("Kv-Lease", Lifetimes.text(record.lease()));
             }
         }
-        putConsistency(headers, read.consistency(), read.staleness());
         return headers;
     }
 
-    static void putConsistency(Map<String, String> headers, Consistency consistency, @Nullable Duration staleness) {
+    /** The headers that say how fresh a read is. The caller may add others. */
+    static Map<String, String> readHeaders(long revision, Consistency consistency, @Nullable Duration staleness) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Kv-Revision", String.valueOf(revision));
         if (consistency == Consistency.LINEARIZABLE) {
             headers.put("Kv-Consistency", "linearizable");
         } else {
             headers.put("Kv-Consistency", "stale");
             headers.put("Kv-Staleness", staleness == null ? "unknown" : staleness.toMillis() + "ms");
         }
+        return headers;
     }
 
     public CompletableFuture<Response> put(Request request) {

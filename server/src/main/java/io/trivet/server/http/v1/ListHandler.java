@@ -1,8 +1,8 @@
 package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
@@ -30,8 +30,6 @@ import io.trivet.statemachine.list.ListResult.Folder;
 import io.trivet.statemachine.list.ListResult.Item;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -76,8 +74,8 @@ public final class ListHandler {
         String cursor = parameters.text("cursor");
         int maxEntries = request.limits().maxPageEntries();
         long limit = lines
-                ? limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE)
-                : limit(parameters, maxEntries, Math.min(maxEntries, DEFAULT_LIMIT));
+                ? parameters.number("limit", 1, Long.MAX_VALUE, Long.MAX_VALUE)
+                : parameters.number("limit", 1, maxEntries, Math.min(maxEntries, DEFAULT_LIMIT));
         int pageLimit = (int) Math.min(limit, maxEntries);
         ReadOptions options = request.readOptions();
         ListRequest list;
@@ -116,20 +114,6 @@ public final class ListHandler {
     static boolean acceptsLines(Request request) {
         String accept = request.header("Accept");
         return accept != null && ACCEPTS_LINES.matcher(accept).find();
-    }
-
-    /** @param absent the default when the parameter is missing */
-    static long limit(Parameters parameters, long max, long absent) {
-        String text = parameters.text("limit");
-        if (text == null) {
-            return absent;
-        } else if (!text.matches("[1-9][0-9]{0,17}") || Long.parseLong(text) > max) {
-            throw ErrorResponses.badRequest(
-                    "invalid_parameter",
-                    "limit must be a whole number from 1" + (max == Long.MAX_VALUE ? "" : " to " + max) + ", but is '"
-                            + text + "'");
-        }
-        return Long.parseLong(text);
     }
 
     private static void refuse(Parameters parameters, List<String> names, String with) {
@@ -193,13 +177,12 @@ public final class ListHandler {
      * current data.
      */
     private static Throwable withNewCursor(Throwable failure, ListRequest list) {
-        Throwable cause = Threads.unwrap(failure);
-        if (cause instanceof FailureException e && e.failure() instanceof Failure.Compacted compacted) {
+        if (Failure.of(failure) instanceof Failure.Compacted compacted) {
             String cursor = cursor(list, list.range(), 0, Consistency.LINEARIZABLE);
             return ErrorResponses.cursorCompacted(
                     compacted.detail() + "; the cursor here goes on with today's data", cursor);
         }
-        return cause;
+        return failure;
     }
 
     private static String cursor(ListRequest list, KeyRange rest, long revision, Consistency consistency) {
@@ -234,18 +217,21 @@ public final class ListHandler {
     }
 
     private void writeEntries(JsonGenerator json, ListRequest list, ListResult.Page page) throws IOException {
-        List<byte[]> folders = new ArrayList<>();
+        ObjectNode folders = Json.object();
+        if (list.folding().delimiter().length > 0) {
+            folders.putArray("prefixes");
+        }
         json.writeArrayFieldStart("items");
         for (ListResult.Entry entry : page.entries()) {
             if (entry instanceof Folder folder) {
-                folders.add(folder.prefix());
+                RecordJson.add(folders, "prefixes", folder.prefix());
             } else {
                 write(json, list, (Item) entry);
             }
         }
         json.writeEndArray();
-        if (list.folding().delimiter().length > 0) {
-            RecordJson.write(json, "prefixes", folders);
+        for (Map.Entry<String, JsonNode> field : folders.properties()) {
+            json.writeObjectField(field.getKey(), field.getValue());
         }
     }
 
@@ -254,10 +240,7 @@ public final class ListHandler {
     }
 
     private static Map<String, String> headers(KvList read) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Kv-Revision", String.valueOf(read.page().revision()));
-        KvHandler.putConsistency(headers, read.consistency(), read.staleness());
-        return headers;
+        return KvHandler.readHeaders(read.page().revision(), read.consistency(), read.staleness());
     }
 
     /** Builds a response with one record on each line. */

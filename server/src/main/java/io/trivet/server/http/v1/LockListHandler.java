@@ -21,7 +21,6 @@ import io.trivet.statemachine.locks.LockList.Written;
 import io.trivet.statemachine.locks.LockQuery;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,14 +42,13 @@ public final class LockListHandler {
     public CompletableFuture<Response> get(Request request) {
         Parameters parameters = request.parameters();
         int max = request.limits().maxPageEntries();
-        int limit = (int) ListHandler.limit(parameters, max, Math.min(max, ListHandler.DEFAULT_LIMIT));
+        int limit = (int) parameters.number("limit", 1, max, Math.min(max, ListHandler.DEFAULT_LIMIT));
         LockQuery query =
                 new LockQuery(ListHandler.range(parameters), readable(request.authorization()), limit, MAX_ROWS);
         ReadOptions options = request.readOptions();
         return lists.locks(query, options, request.executor()).thenApply(read -> {
-            Map<String, String> headers = new LinkedHashMap<>();
-            headers.put("Kv-Revision", String.valueOf(read.list().revision()));
-            KvHandler.putConsistency(headers, options.consistency(), read.staleness());
+            Map<String, String> headers =
+                    KvHandler.readHeaders(read.list().revision(), options.consistency(), read.staleness());
             return Response.json(200, headers, json -> write(json, read));
         });
     }

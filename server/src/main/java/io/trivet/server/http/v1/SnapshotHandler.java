@@ -1,7 +1,6 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.auth.Authorization;
-import io.trivet.server.http.access.Services;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -11,8 +10,6 @@ import io.trivet.server.service.BackupService;
 import io.trivet.server.service.BackupService.Backup;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
-import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,10 +18,9 @@ public final class SnapshotHandler {
     private final BackupService backups;
     private final ResponseLimits limits;
 
-    /** @param idleTimeout how long a client may read nothing */
-    public SnapshotHandler(Services services, Duration idleTimeout) {
-        this.backups = services.backups();
-        this.limits = new ResponseLimits(services.scheduler(), idleTimeout);
+    public SnapshotHandler(BackupService backups, ResponseLimits limits) {
+        this.backups = backups;
+        this.limits = limits;
     }
 
     public CompletableFuture<Response> get(Request request) {
@@ -38,12 +34,8 @@ public final class SnapshotHandler {
     private Response response(Backup backup, Consistency consistency, Authorization authorization) {
         CheckpointManifest manifest = backup.manifest();
         String name = manifest.clusterId() + "-" + manifest.revision() + ".trivet";
-        Map<String, String> headers = new LinkedHashMap<>(Map.of(
-                "Kv-Revision",
-                String.valueOf(manifest.revision()),
-                "Content-Disposition",
-                "attachment; filename=\"" + name + "\""));
-        KvHandler.putConsistency(headers, consistency, backup.staleness());
+        Map<String, String> headers = KvHandler.readHeaders(manifest.revision(), consistency, backup.staleness());
+        headers.put("Content-Disposition", "attachment; filename=\"" + name + "\"");
         Body body = new Body.Pushed(exchange -> {
             exchange.setResponseContentLength(backup.length());
             BackupResponse.send(exchange, backup, backup::writeTo, authorization, limits);

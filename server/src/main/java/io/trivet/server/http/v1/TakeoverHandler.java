@@ -1,7 +1,6 @@
 package io.trivet.server.http.v1;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.trivet.server.auth.Authorization;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.Takeover;
 import io.trivet.server.http.message.AuditSubject;
@@ -11,12 +10,10 @@ import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.ClusterService;
 import io.trivet.statemachine.command.Member;
-import io.trivet.statemachine.command.TokenVersion;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Makes the reachable members a cluster of their own, or reports what that would do. */
 public final class TakeoverHandler {
@@ -30,7 +27,8 @@ public final class TakeoverHandler {
 
     public CompletableFuture<Response> plan(Request request) {
         request.expectLongRunning();
-        return cluster.planTakeover(token(request)).thenApply(planned -> Response.json(planned(planned)));
+        return cluster.planTakeover(request.authorization().token())
+                .thenApply(planned -> Response.json(planned(planned)));
     }
 
     public CompletableFuture<Response> takeOver(Request request) {
@@ -39,13 +37,8 @@ public final class TakeoverHandler {
         Set<String> lost = new LinkedHashSet<>(body.requiredTexts(LOST));
         request.setSubjects(() -> lost.stream().map(AuditSubject::ofMember).toList());
         request.expectLongRunning();
-        return cluster.takeOver(lost, token(request)).thenApply(decided -> Response.json(decided(decided)));
-    }
-
-    /** Null only for a client without a token: a root token has no version at the oldest levels. */
-    private static @Nullable TokenVersion token(Request request) {
-        Authorization client = request.authorization();
-        return client.caller().token().equals(TokenVersion.ROOT.id()) ? TokenVersion.ROOT : client.token();
+        return cluster.takeOver(lost, request.authorization().token())
+                .thenApply(decided -> Response.json(decided(decided)));
     }
 
     /** @param incarnation a cluster incarnation that began with a takeover */

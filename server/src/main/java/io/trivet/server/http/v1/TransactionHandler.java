@@ -80,7 +80,7 @@ public final class TransactionHandler {
             throw ErrorResponses.badRequest(
                     "missing_parameter", "say what to delete: prefix, start or end; start=%00 deletes everything");
         }
-        int limit = (int) ListHandler.limit(request.parameters(), MAX_DELETED, 0);
+        int limit = (int) request.parameters().number("limit", 1, MAX_DELETED, 0);
         Operation delete = new Operation.DeleteRange(range, limit);
         return run(request, one(delete), (done, headers) -> {
             long count = ((OperationResult.Deleted) done.results().get(0)).count();

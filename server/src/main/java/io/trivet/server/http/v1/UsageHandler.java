@@ -1,7 +1,8 @@
 package io.trivet.server.http.v1;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.trivet.server.http.message.ErrorResponses;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Parameters;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
@@ -11,8 +12,6 @@ import io.trivet.server.service.usage.UsageReport;
 import io.trivet.server.service.usage.UsageService;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
-import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,84 +31,53 @@ public final class UsageHandler {
         UsageQuery query = new UsageQuery(
                 Objects.requireNonNullElse(parameters.bytes("prefix"), new byte[0]),
                 LockListHandler.readable(request.authorization()),
-                depth(parameters),
-                (int) ListHandler.limit(parameters, UsageQuery.MAX_LIMIT, UsageQuery.DEFAULT_LIMIT));
+                (int) parameters.number("depth", 0, UsageQuery.MAX_DEPTH, UsageQuery.DEFAULT_DEPTH),
+                (int) parameters.number("limit", 1, UsageQuery.MAX_LIMIT, UsageQuery.DEFAULT_LIMIT));
         ReadOptions options = request.readOptions();
         return usage.scan(query, options, request.waitingClient(), request.executor())
                 .thenApply(scanned -> {
-                    Map<String, String> headers = new LinkedHashMap<>();
-                    headers.put(
-                            "Kv-Revision",
-                            String.valueOf(scanned.report().usage().revision()));
-                    KvHandler.putConsistency(headers, options.consistency(), scanned.staleness());
-                    return Response.json(200, headers, json -> write(json, scanned.report()));
+                    Map<String, String> headers = KvHandler.readHeaders(
+                            scanned.report().usage().revision(), options.consistency(), scanned.staleness());
+                    return Response.json(200, headers, json(scanned.report()));
                 });
     }
 
-    private static int depth(Parameters parameters) {
-        String text = parameters.text("depth");
-        if (text == null) {
-            return UsageQuery.DEFAULT_DEPTH;
-        } else if (!text.matches("0|[1-9][0-9]?") || Integer.parseInt(text) > UsageQuery.MAX_DEPTH) {
-            throw ErrorResponses.badRequest(
-                    "invalid_parameter",
-                    "depth must be a whole number from 0 to " + UsageQuery.MAX_DEPTH + ", but is '" + text + "'");
-        }
-        return Integer.parseInt(text);
-    }
-
-    /** Writes the body of the response. {@code trivet usage --json} prints the same. */
-    public static void write(JsonGenerator json, UsageReport report) throws IOException {
+    /** The body of the response. {@code trivet usage --json} prints the same. */
+    public static ObjectNode json(UsageReport report) {
         Usage usage = report.usage();
-        json.writeStartObject();
-        json.writeNumberField("revision", usage.revision());
-        writeFields(json, usage.all());
-        json.writeArrayFieldStart("records");
+        ObjectNode json = Json.object().put("revision", usage.revision());
+        put(json, usage.all());
+        ArrayNode records = json.putArray("records");
         for (Usage.Key key : usage.records()) {
-            json.writeStartObject();
-            RecordJson.write(json, "key", key.key());
-            writeFields(json, key.size());
-            json.writeEndObject();
+            ObjectNode record = records.addObject();
+            RecordJson.put(record, "key", key.key());
+            put(record, key.size());
         }
-        json.writeEndArray();
-        json.writeNumberField("history_revision", usage.historyRevision());
+        json.put("history_revision", usage.historyRevision());
         UsageReport.Retention retention = report.retention();
         if (retention != null) {
-            json.writeObjectFieldStart("retention");
-            json.writeNumberField("revisions_left", retention.revisionsLeft());
-            json.writeStringField("min_age", retention.minAge().toMillis() + "ms");
-            json.writeEndObject();
+            json.putObject("retention")
+                    .put("revisions_left", retention.revisionsLeft())
+                    .put("min_age", retention.minAge().toMillis() + "ms");
         }
         UsageReport.Files files = report.files();
         if (files != null) {
-            json.writeObjectFieldStart("files");
-            json.writeNumberField("bytes", files.bytes());
-            json.writeNumberField("max_bytes", files.maxBytes());
-            json.writeEndObject();
+            json.putObject("files").put("bytes", files.bytes()).put("max_bytes", files.maxBytes());
         }
-        json.writeEndObject();
+        return json;
     }
 
-    private static void writeFields(JsonGenerator json, Usage.Prefix prefix) throws IOException {
-        RecordJson.write(json, "prefix", prefix.prefix());
-        writeFields(json, prefix.size());
-        json.writeArrayFieldStart("prefixes");
-        for (Usage.Prefix below : prefix.prefixes()) {
-            json.writeStartObject();
-            writeFields(json, below);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static void put(ObjectNode json, Usage.Prefix prefix) {
+        RecordJson.put(json, "prefix", prefix.prefix());
+        put(json, prefix.size());
+        ArrayNode prefixes = json.putArray("prefixes");
+        prefix.prefixes().forEach(below -> put(prefixes.addObject(), below));
         if (!prefix.prefixes().isEmpty() && prefix.rest().total() > 0) {
-            json.writeObjectFieldStart("rest");
-            writeFields(json, prefix.rest());
-            json.writeEndObject();
+            put(json.putObject("rest"), prefix.rest());
         }
     }
 
-    private static void writeFields(JsonGenerator json, Usage.Size size) throws IOException {
-        json.writeNumberField("keys", size.keys());
-        json.writeNumberField("bytes", size.bytes());
-        json.writeNumberField("history_bytes", size.historyBytes());
+    private static void put(ObjectNode json, Usage.Size size) {
+        json.put("keys", size.keys()).put("bytes", size.bytes()).put("history_bytes", size.historyBytes());
     }
 }

@@ -73,7 +73,7 @@ public final class WatchHandler {
                 !ListHandler.flag(parameters, "keys_only"),
                 ids,
                 access);
-        long limit = ListHandler.limit(parameters, Long.MAX_VALUE, Long.MAX_VALUE);
+        long limit = parameters.number("limit", 1, Long.MAX_VALUE, Long.MAX_VALUE);
         WatchRequest asked = new WatchRequest(
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));
         // Without an id, a browser would repeat its "from", to whichever cluster responds then.
@@ -84,12 +84,13 @@ public final class WatchHandler {
                         200,
                         Map.of("Kv-Revision", String.valueOf(watch.revision()), "X-Accel-Buffering", "no"),
                         lines ? ListHandler.LINES : EVENTS,
-                        new Body.Pushed(exchange -> WatchStream.start(
-                                exchange,
-                                watch,
-                                new WatchMessages(watch, format, limit, beginsWithId),
-                                limits,
-                                progressInterval))));
+                        new Body.Pushed(exchange -> new WatchStream(
+                                        exchange,
+                                        watch,
+                                        new WatchMessages(watch, format, limit, beginsWithId),
+                                        limits,
+                                        progressInterval)
+                                .start())));
     }
 
     private static WatchedKeys keys(Request request) {

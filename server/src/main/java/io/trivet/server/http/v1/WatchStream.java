@@ -36,7 +36,8 @@ final class WatchStream implements Sender.Source {
     /** Set while there is nothing to send. */
     private XnioExecutor.@Nullable Key timer;
 
-    private WatchStream(
+    /** @param progressInterval the longest time without a message */
+    WatchStream(
             HttpServerExchange exchange,
             Watch watch,
             WatchMessages messages,
@@ -51,18 +52,9 @@ final class WatchStream implements Sender.Source {
         this.sentAt = scheduler.nanoTime();
     }
 
-    /**
-     * Starts the body of a response. May be called on any thread.
-     *
-     * @param progressInterval the longest time without a message
-     */
-    static void start(
-            HttpServerExchange exchange,
-            Watch watch,
-            WatchMessages messages,
-            ResponseLimits limits,
-            Duration progressInterval) {
-        new WatchStream(exchange, watch, messages, limits, progressInterval).sender.start();
+    /** Starts the body of a response. May be called on any thread. */
+    void start() {
+        sender.start();
     }
 
     @Override
