@@ -101,6 +101,17 @@ class OlderReleaseTest {
         }
     }
 
+    /** A node of the last release refuses an id with an incarnation, and a browser would give up then. */
+    @Test
+    void when_theLevelIsHeld_then_eventIdsAreOnlyRevisions() throws Exception {
+        try (TestNode node = held()) {
+            assertEquals(201, node.status("PUT", "/v1/kv/later", "x"));
+            String events = node.send("GET", "/v1/watch?key=later&from=189&limit=1", "")
+                    .body();
+            assertTrue(events.contains("id: 189\n") && !events.contains("@"), events);
+        }
+    }
+
     private TestNode held() throws Exception {
         List<String> settings = new ArrayList<>(List.of(identity("stopped", "first-release")));
         settings.add("raft.hold_level=true");

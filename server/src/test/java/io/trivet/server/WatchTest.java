@@ -208,17 +208,6 @@ class WatchTest {
         }
     }
 
-    /** A node of the last release refuses an id with an incarnation, and a browser would give up then. */
-    @Test
-    @Tag("gate")
-    void when_olderNodesMayBeMembers_then_idsAreOnlyRevisions(@TempDir Path folder) throws Exception {
-        try (TestNode held = TestNode.ready(folder, "raft.hold_level=true");
-                WatchClient watch = new WatchClient(held.port(), "")) {
-            watch.next();
-            assertEquals(watch.header("Kv-Revision"), watch.lastId());
-        }
-    }
-
     /** As after the restore of an older backup. */
     @Test
     void when_lastIdIsOfAnotherPast_then_theClientBeginsAnew() throws Exception {
