@@ -115,7 +115,7 @@ final class BelongingCheck implements AutoCloseable {
         return new BelongingPoll(context.scheduler(), context.transport(), rules, peers);
     }
 
-    private boolean isConfiguredSinceRemoval() {
+    private boolean isConfiguredSinceRemoval() { // Remove at floor 11, with RaftNode.isConfiguredAt
         Membership applied = members.current();
         RaftNode node = context.node();
         return applied.removed().contains(members.instance())

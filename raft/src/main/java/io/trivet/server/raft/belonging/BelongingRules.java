@@ -47,6 +47,8 @@ public record BelongingRules(
      * - The node had a place in the configuration since its removal. It was not catching up then, and no leader begins that for a removed
      *   instance.
      * - Its address belongs to another data directory. No member connects to this one any more (IdentityCheck), so it cannot help a quorum.
+     *
+     * Remove at floor 11: all but confirmsRemoval, with the components address and isConfiguredSinceRemoval.
      */
     private boolean provesRemoval(Introduction other) {
         return other.confirmsRemoval(own, instance)
