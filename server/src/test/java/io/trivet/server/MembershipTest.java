@@ -218,13 +218,17 @@ class MembershipTest extends ChangingCluster {
     @Test
     void when_theClusterIsNewerThanThisBuild_then_theNodeEnds() throws Exception {
         Member n1 = new Member("n1", "one", address("n1").raft(), "127.0.0.1:1");
-        Incarnation formation = new Incarnation("f", List.of(n1));
+        Incarnation formation = new Incarnation("f", List.of(n1), null, 0);
         Introduction told = new Introduction(
                 NodeIdentity.fresh("n1", clusterId).admitted(formation),
                 new Membership(1, List.of(n1), List.of()),
                 Level.NEWEST + 1,
                 true,
-                1);
+                1,
+                "",
+                false,
+                false,
+                false);
         try (TestMembers network = new TestMembers()) {
             network.serve(
                     NodeConfig.Address.parse(n1.raft()),

@@ -119,7 +119,7 @@ class OutsiderTest extends ChangingCluster {
                 0,
                 Map.of());
         Member alone = new Member("c", outsider.instance(), address("c").raft(), "127.0.0.1:1");
-        Incarnation claimed = new Incarnation(NodeIdentity.random(), List.of(alone), takeover);
+        Incarnation claimed = new Incarnation(NodeIdentity.random(), List.of(alone), takeover, 0);
 
         await(() -> gets("a", Kind.TAKE_OVER, outsider.admitted(claimed).encode()));
         assertEquals(NodeIdentity.State.MEMBER, identity("a").state());

@@ -10,6 +10,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.directory.Corruption;
 import io.trivet.server.directory.Corruption.Kind;
 import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.IdentityRules;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
@@ -60,10 +61,11 @@ class RefusalTest {
     private static final Path ROOT = Path.of("/data");
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final List<Member> FOUNDERS = List.of(member(1, "i1"), member(2, "i2"), member(3, "i3"));
-    private static final Incarnation FORMED = new Incarnation("f", FOUNDERS);
+    private static final Incarnation FORMED = new Incarnation("f", FOUNDERS, null, 0);
     private static final NodeIdentity MEMBER =
-            new NodeIdentity("n1", "c", "i1", NodeIdentity.EMPTY, State.MEMBER, FORMED);
-    private static final NodeIdentity EMPTIED = new NodeIdentity("n1", "c", "new", NodeIdentity.EMPTY, State.NEW, null);
+            new NodeIdentity("n1", "c", "i1", NodeIdentity.EMPTY, State.MEMBER, FORMED, Fence.NONE, null);
+    private static final NodeIdentity EMPTIED =
+            new NodeIdentity("n1", "c", "new", NodeIdentity.EMPTY, State.NEW, null, Fence.NONE, null);
     private static final NodeIdentity RESTORED = EMPTIED.with(State.NEW, "backup:one");
     private static final NodeIdentity LEFT_OUT = MEMBER.admitted(new Incarnation(
                     "g",
@@ -80,7 +82,8 @@ class RefusalTest {
                             Duration.ZERO,
                             3,
                             0,
-                            Map.of())))
+                            Map.of()),
+                    0))
             .with(State.LEFT_OUT, NodeIdentity.EMPTY);
 
     @TempDir
@@ -272,8 +275,8 @@ class RefusalTest {
 
     @Test
     void when_aMemberIsRemovedAfterATakeover_then_itWasNotLeftOut() throws Exception {
-        NodeIdentity removed =
-                new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.REMOVED, LEFT_OUT.incarnation());
+        NodeIdentity removed = new NodeIdentity(
+                "n2", "c", "i2", NodeIdentity.EMPTY, State.REMOVED, LEFT_OUT.incarnation(), Fence.NONE, null);
         assertEquals(removed, IdentityRules.requireUsable(removed, config().members(), ROOT));
     }
 
@@ -376,15 +379,20 @@ class RefusalTest {
     }
 
     private Introduction newcomer(String origin) throws Exception {
-        return ClusterJoin.newcomer(config(), new NodeIdentity("n2", "c", "i2", origin, State.NEW, null), Holder.NONE);
+        return ClusterJoin.newcomer(
+                config(), new NodeIdentity("n2", "c", "i2", origin, State.NEW, null, Fence.NONE, null), Holder.NONE);
     }
 
     private static Introduction running(Membership members, int level, boolean isConfirmed) {
         return new Introduction(
-                new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.MEMBER, FORMED),
+                new NodeIdentity("n2", "c", "i2", NodeIdentity.EMPTY, State.MEMBER, FORMED, Fence.NONE, null),
                 members,
                 level,
                 isConfirmed,
-                1);
+                1,
+                "",
+                false,
+                false,
+                false);
     }
 }

@@ -375,7 +375,7 @@ class TakeoverTest extends ChangingCluster {
                     1_000,
                     0,
                     Map.of());
-            Incarnation formation = new Incarnation(NodeIdentity.random(), members, takeover);
+            Incarnation formation = new Incarnation(NodeIdentity.random(), members, takeover, 0);
             data.update(data.identity().admitted(formation).with(State.TAKING_OVER, NodeIdentity.EMPTY));
         }
     }

@@ -542,7 +542,7 @@ class RestoreTest {
     private static void fillWithOtherNode(NodeConfig config) throws Exception {
         try (DataDirectory other = DataDirectory.open(config)) {
             other.prepareRaft();
-            other.update(other.identity().admitted(new Incarnation("other", List.of())));
+            other.update(other.identity().admitted(new Incarnation("other", List.of(), null, 0)));
             Files.createDirectories(other.store());
             Files.writeString(other.store().resolve("data"), "someone else's");
         }

@@ -17,6 +17,8 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.function.IOConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +52,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(NodeConfig config) {
         return locked(config, directory -> {
-            if (directory.isUnused()) {
+            if (!isUsed(directory.root)) {
                 requireNoRestore(directory.root);
                 directory.update(NodeIdentity.fresh(config.nodeId(), config.clusterId()));
             }
@@ -95,7 +97,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory restore(NodeConfig config) {
         return locked(config, directory -> {
-            if (directory.isUnused()) {
+            if (!isUsed(directory.root)) {
                 directory.update(NodeIdentity.fresh(config.nodeId(), config.clusterId())
                         .with(State.RESTORING, NodeIdentity.EMPTY));
             } else if (directory.identity().state() != State.RESTORING) {
@@ -141,11 +143,7 @@ public final class DataDirectory implements AutoCloseable {
         @Nullable FileChannel lock(Path root) throws IOException;
     }
 
-    private interface Check {
-        void accept(DataDirectory directory) throws IOException;
-    }
-
-    private static DataDirectory locked(NodeConfig config, Check check) {
+    private static DataDirectory locked(NodeConfig config, IOConsumer<DataDirectory> check) {
         return opened(
                 config.dataDir().toAbsolutePath().normalize(),
                 NodeIdentity.fresh(config.nodeId(), config.clusterId()),
@@ -154,7 +152,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** @param expected the node that the directory must belong to, unless it is unused; null for any node */
-    private static DataDirectory opened(Path root, @Nullable NodeIdentity expected, Locking locking, Check check) {
+    private static DataDirectory opened(
+            Path root, @Nullable NodeIdentity expected, Locking locking, IOConsumer<DataDirectory> check) {
         if (Files.isRegularFile(root)) {
             throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data directory");
         }
@@ -171,10 +170,10 @@ public final class DataDirectory implements AutoCloseable {
             check.accept(directory);
             return directory;
         } catch (IOException e) {
-            closeQuietly(lockFile);
+            IOUtils.closeQuietly(lockFile);
             throw failure("the data directory " + root + " cannot be used", e);
         } catch (Refusal e) {
-            closeQuietly(lockFile);
+            IOUtils.closeQuietly(lockFile);
             throw e;
         }
     }
@@ -256,10 +255,6 @@ public final class DataDirectory implements AutoCloseable {
             IdentityRules.requireOwner(identity, expected, root);
         }
         return identity;
-    }
-
-    private boolean isUnused() throws IOException {
-        return !isUsed(root);
     }
 
     /** Whether a directory has a node, or other data. */
@@ -345,7 +340,7 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw failure("cannot move aside what is in " + root, e);
         } finally {
-            closeQuietly(lockFile);
+            IOUtils.closeQuietly(lockFile);
         }
     }
 
@@ -368,26 +363,22 @@ public final class DataDirectory implements AutoCloseable {
      */
     public void prepareRaft() {
         try {
-            makeRaftDirectories();
+            if (hasLostLog()) {
+                throw Reason.LOST_LOG.because("the data directory " + root
+                        + " has lost its raft log, and with it what it has acknowledged. Turn storage.repair on"
+                        + " if the node has other members, or else restore a backup");
+            }
+            // JRaft creates missing directories, but does not sync their parent. Its vote and its snapshots could then
+            // be lost with their directories. It also relies on what it finds in them, which a killed process may not
+            // have synced.
+            for (Path directory : DataFiles.directories(raft())) {
+                Disk.sync(Files.createDirectories(directory));
+            }
+            Disk.sync(raft());
+            Disk.sync(root);
         } catch (IOException e) {
             throw failure("the data directory " + root + " cannot be used", e);
         }
-    }
-
-    private void makeRaftDirectories() throws IOException {
-        if (hasLostLog()) {
-            throw Reason.LOST_LOG.because("the data directory " + root
-                    + " has lost its raft log, and with it what it has acknowledged. Turn storage.repair on"
-                    + " if the node has other members, or else restore a backup");
-        }
-        // JRaft creates missing directories, but does not sync their parent. Its vote and its snapshots could then be
-        // lost with their directories. It also relies on what it finds in them, which a killed process may not have
-        // synced.
-        for (Path directory : DataFiles.directories(raft())) {
-            Disk.sync(Files.createDirectories(directory));
-        }
-        Disk.sync(raft());
-        Disk.sync(root);
     }
 
     /**
@@ -420,19 +411,9 @@ public final class DataDirectory implements AutoCloseable {
                 .because(what + ": " + Disk.reason(cause), cause);
     }
 
-    private static void closeQuietly(@Nullable FileChannel file) {
-        if (file != null) {
-            try {
-                file.close();
-            } catch (IOException e) {
-                return; // the lock is released when the process exits, at the latest
-            }
-        }
-    }
-
-    /** Releases the lock. */
+    /** Releases the lock. If that fails, it is released when the process exits. */
     @Override
     public void close() {
-        closeQuietly(lockFile);
+        IOUtils.closeQuietly(lockFile);
     }
 }

@@ -21,15 +21,6 @@ public record Incarnation(
         members = List.copyOf(members);
     }
 
-    public Incarnation(String id, List<Member> members, @Nullable Takeover takeover) {
-        this(id, members, takeover, 0);
-    }
-
-    /** Creates an incarnation that begins a new log, without a takeover. */
-    public Incarnation(String id, List<Member> members) {
-        this(id, members, null);
-    }
-
     /** Whether a data directory was one of those that formed the cluster. */
     public boolean hasFounder(String instance) {
         return members.stream().anyMatch(member -> member.instance().equals(instance));

@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.statemachine.command.Member;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,26 +72,21 @@ final class IncarnationJson {
     }
 
     private static Takeover takeover(JsonNode node) throws IOException {
-        try {
-            return new Takeover(
-                    Instant.parse(text(node, "time")),
-                    texts(node, "predecessors"),
-                    text(node, "source"),
-                    texts(node, "voters"),
-                    texts(node, "lost"),
-                    texts(node, "removed"),
-                    number(node, "committed_index"),
-                    number(node, "revision"),
-                    Duration.ofMillis(number(node, "age_millis")),
-                    number(node, "term"),
-                    node.path("cluster_millis").asLong(),
-                    node.path("reasons").properties().stream()
-                            .collect(Collectors.toMap(
-                                    Map.Entry::getKey,
-                                    reason -> reason.getValue().asText())));
-        } catch (DateTimeParseException e) {
-            throw new IOException("no time", e);
-        }
+        return new Takeover(
+                Corruption.time(node, "time"),
+                texts(node, "predecessors"),
+                text(node, "source"),
+                texts(node, "voters"),
+                texts(node, "lost"),
+                texts(node, "removed"),
+                number(node, "committed_index"),
+                number(node, "revision"),
+                Duration.ofMillis(number(node, "age_millis")),
+                number(node, "term"),
+                node.path("cluster_millis").asLong(),
+                node.path("reasons").properties().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, reason -> reason.getValue().asText())));
     }
 
     static String text(JsonNode node, String name) throws IOException {

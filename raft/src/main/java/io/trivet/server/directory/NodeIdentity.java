@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -63,20 +64,9 @@ public record NodeIdentity(
         DIVERGED
     }
 
-    /** Creates an identity without a fence or a bump. */
-    public NodeIdentity(
-            String nodeId,
-            String clusterId,
-            String instance,
-            String origin,
-            State state,
-            @Nullable Incarnation incarnation) {
-        this(nodeId, clusterId, instance, origin, state, incarnation, Fence.NONE, null);
-    }
-
     /** The identity of a new directory. */
     public static NodeIdentity fresh(String nodeId, String clusterId) {
-        return new NodeIdentity(nodeId, clusterId, random(), EMPTY, State.NEW, null);
+        return new NodeIdentity(nodeId, clusterId, random(), EMPTY, State.NEW, null, Fence.NONE, null);
     }
 
     /** Returns this identity with another state and origin. */
@@ -122,7 +112,7 @@ public record NodeIdentity(
     }
 
     /** Encodes the identity as JSON, for {@link IdentityFile} and for other members. */
-    public byte[] encode() throws IOException {
+    public byte[] encode() {
         ObjectNode node = JSON.createObjectNode()
                 .put("format", FORMAT)
                 .put("node_id", nodeId)
@@ -143,7 +133,7 @@ public record NodeIdentity(
                     .put("used", bump.used())
                     .put("clock_millis", bump.clock().toEpochMilli());
         }
-        return JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(node);
+        return node.toPrettyString().getBytes(StandardCharsets.UTF_8);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.trivet.statemachine.disk.UncachedStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.apache.commons.io.function.IOFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,13 +30,8 @@ public record SmallFile<T>(
         Path path, @Nullable T content, @Nullable Exception corruption) {
     private static final Logger LOG = LoggerFactory.getLogger(SmallFile.class);
 
-    /** Throws an {@link IOException} or a {@link StoreException} for invalid content. */
-    @FunctionalInterface
-    public interface Decoder<T> {
-        T decode(byte[] bytes) throws IOException;
-    }
-
-    public static <T> SmallFile<T> read(Path path, Decoder<T> decoder) throws IOException {
+    /** @param decoder throws an {@link IOException} or a {@link StoreException} for invalid content */
+    public static <T> SmallFile<T> read(Path path, IOFunction<byte[], T> decoder) throws IOException {
         byte[] bytes;
         try {
             bytes = Shortage.retry(() -> UncachedStream.readAll(path));
@@ -49,7 +45,7 @@ public record SmallFile<T>(
             return new SmallFile<>(path, null, e);
         }
         try {
-            return new SmallFile<>(path, decoder.decode(bytes), null);
+            return new SmallFile<>(path, decoder.apply(bytes), null);
         } catch (IOException | StoreException e) {
             return new SmallFile<>(path, null, e);
         }

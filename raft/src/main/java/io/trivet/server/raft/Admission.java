@@ -14,6 +14,7 @@ import io.trivet.server.raft.repair.PositionExchange;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
+import io.trivet.server.transport.HostResolver;
 import io.trivet.statemachine.Store;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
@@ -72,7 +73,7 @@ public record Admission(
         MemberNetwork network = local.opened(local.network(peers));
         network.listen();
         ExecutorService names = scheduler.pool("trivet-names", 1);
-        names.execute(new ReachableCheck(config));
+        names.execute(new ReachableCheck(config, HostResolver::lookUp));
         names.shutdown();
 
         Members members = ClusterJoin.join(

@@ -2,7 +2,6 @@ package io.trivet.server.raft;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.directory.Fence;
-import io.trivet.server.raft.storage.RaftMeta;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * Enforces this node's {@link Fence} on JRaft. Until its log has passed the fence, the node must not vote for itself,
  * nor follow a leader that the fence excludes. Thread-safe.
  */
-final class FenceGuard implements RaftMeta.Permit {
+final class FenceGuard {
     private static final Logger LOG = LoggerFactory.getLogger(FenceGuard.class);
 
     private final Fence fence;
@@ -48,8 +47,7 @@ final class FenceGuard implements RaftMeta.Permit {
      * Refuses this node's vote for itself until it has passed the fence. A node whose address was once the only voter
      * needs no pre-vote, and JRaft elects it while it starts. Only this check prevents that.
      */
-    @Override
-    public boolean allowsVote(String candidate) {
+    boolean allowsVote(String candidate) {
         if (!candidate.equals(self)) {
             return true;
         }

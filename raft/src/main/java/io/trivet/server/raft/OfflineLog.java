@@ -117,10 +117,7 @@ public final class OfflineLog {
     private static void apply(RecordSource log, long first, long last, Store store) throws IOException {
         EntryBatcher batcher = new EntryBatcher(batch -> store.apply(batch, place -> false));
         for (long index = first; index <= last; index++) {
-            RaftEntry entry = EntryCodec.decode(log.read(index));
-            if (entry == null) {
-                throw new IOException("the raft log is damaged at index " + index);
-            }
+            RaftEntry entry = EntryCodec.read(log, index);
             if (entry.proposal() != null) {
                 batcher.add(new Entry(index, entry.id().term(), entry.proposal()));
             }

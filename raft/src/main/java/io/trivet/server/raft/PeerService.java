@@ -7,6 +7,7 @@ import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.admin.ClusterAdmin;
+import io.trivet.server.raft.belonging.PresenceReport;
 import io.trivet.server.raft.join.ClusterJoin;
 import io.trivet.server.raft.join.FormingOrder;
 import io.trivet.server.raft.membership.Members;
@@ -33,7 +34,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -42,8 +42,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles other members' requests. What only the leader can do is done here or refused. A forwarded request is not
@@ -52,14 +50,11 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on threads of the transport and never blocks them.
  */
 public final class PeerService implements Function<PeerRequest, CompletableFuture<PeerResponse>> {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerService.class);
     private static final byte[] NOTHING = {};
-    private static final int MAX_FOREIGN_CLUSTERS = 100;
 
     private final NodeConfig config;
     private final DataDirectory directory;
     private final FormingOrder order;
-    private final Set<String> foreignClusters = ConcurrentHashMap.newKeySet();
     private final Map<PeerRequest.Kind, Function<byte[], CompletableFuture<PeerResponse>>> handlers =
             new ConcurrentHashMap<>();
     private volatile String group = "";
@@ -161,13 +156,6 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             return starting();
         }
         if (!request.group().equals(before ? clusterId : group)) {
-            if (before && foreignClusters.size() < MAX_FOREIGN_CLUSTERS && foreignClusters.add(request.group())) {
-                LOG.warn(
-                        "a node of cluster {} takes this one, which is of cluster {}, for a member: one of the two has a"
-                                + " wrong cluster_id, or a wrong address",
-                        request.group(),
-                        clusterId);
-            }
             return done(PeerResponse.refused("this node belongs to another cluster, " + clusterId));
         }
         try {
@@ -183,7 +171,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     /** Introduces this node until it is part of a cluster. */
     private CompletableFuture<PeerResponse> newcomer(PeerRequest.Kind kind) {
         if (kind == PeerRequest.Kind.PRESENCE) {
-            return done(PeerResponse.ok(Takeovers.presenceAtStart(directory.identity())));
+            return done(PeerResponse.ok(new PresenceReport(directory.identity(), false, List.of()).encode()));
         }
         return kind == PeerRequest.Kind.INTRODUCE
                 ? done(PeerResponse.ok(

@@ -151,7 +151,7 @@ public final class RaftStart {
         Leadership leadership = new Leadership(
                 scheduler,
                 config.nodeId(),
-                members,
+                members::nodeId,
                 network.leaderConnection(),
                 nanos -> leaderless.record(nanos, TimeUnit.NANOSECONDS));
         ClusterClock clock = new ClusterClock(store::time, leadership, scheduler::nanoTime);
@@ -160,7 +160,7 @@ public final class RaftStart {
         LogApplier applier = applier(leadership, clock);
         fence = new FenceGuard(
                 local.directory().identity().fence(), config.self().raft(), this::lastStoredIndex);
-        storage.meta().require(fence);
+        storage.meta().require(fence::allowsVote);
         node = startNode(applier);
         network.includeVoters(() -> node.votersAt(Long.MAX_VALUE).all());
         memberThread = local.timer("trivet-raft-members");

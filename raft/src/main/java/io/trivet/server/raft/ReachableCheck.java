@@ -2,7 +2,6 @@ package io.trivet.server.raft;
 
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.transport.HostResolver;
 import java.net.InetAddress;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +18,6 @@ final class ReachableCheck implements Runnable {
 
     private final NodeConfig config;
     private final Function<String, @Nullable InetAddress> names;
-
-    ReachableCheck(NodeConfig config) {
-        this(config, HostResolver::lookUp);
-    }
 
     /** @param names resolves a host name */
     ReachableCheck(NodeConfig config, Function<String, @Nullable InetAddress> names) {

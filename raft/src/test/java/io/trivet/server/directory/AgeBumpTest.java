@@ -64,7 +64,7 @@ class AgeBumpTest {
                 {"format":3,"node_id":"n","cluster_id":"c","instance":"i","origin":"o","state":"new",\
                 "formation":{"id":"f","members":[],"first_revision":11},\
                 "bump":{"revision":7,"data_millis":1798761600000,"used":9,"clock_millis":1798761601000}}""";
-        NodeIdentity identity = new NodeIdentity("n", "c", "i", "o", NodeIdentity.State.NEW, null)
+        NodeIdentity identity = new NodeIdentity("n", "c", "i", "o", NodeIdentity.State.NEW, null, Fence.NONE, null)
                 .with(member("PT1S", 9))
                 .forming(new Incarnation("f", List.of(), null, 11));
 

@@ -214,9 +214,16 @@ class DataDirectoryTest {
     }
 
     private NodeIdentity member(Takeover takeover) {
-        Incarnation formation = new Incarnation("id", List.of(new Member("other", "its", "b:1", "b:2")), takeover);
+        Incarnation formation = new Incarnation("id", List.of(new Member("other", "its", "b:1", "b:2")), takeover, 0);
         return new NodeIdentity(
-                config.nodeId(), config.clusterId(), "mine", NodeIdentity.EMPTY, State.MEMBER, formation);
+                config.nodeId(),
+                config.clusterId(),
+                "mine",
+                NodeIdentity.EMPTY,
+                State.MEMBER,
+                formation,
+                Fence.NONE,
+                null);
     }
 
     @Test

@@ -7,8 +7,6 @@ import io.trivet.server.raft.peer.Question;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,22 +34,14 @@ public record PresenceReport(NodeIdentity identity, boolean hasLeader, List<Stri
     public byte[] encode() {
         return new ByteWriter(1 << 10)
                 .unsignedByte(VERSION)
-                .bytes(encode(identity))
+                .bytes(identity.encode())
                 .bool(hasLeader)
                 .list(removed, (instance, to) -> to.text(instance))
                 .toBytes();
     }
 
-    public static byte[] encode(NodeIdentity identity) {
-        try {
-            return identity.encode();
-        } catch (IOException e) { // it is written to memory
-            throw new UncheckedIOException(e);
-        }
-    }
-
     public static PresenceReport decode(byte[] bytes) throws IOException {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a node's presence");
+        ByteReader in = new ByteReader(bytes, "a node's presence");
         in.version(VERSION);
         return new PresenceReport(NodeIdentity.decode(in.bytes()), in.bool(), in.list(Integer.BYTES, ByteReader::text));
     }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +34,8 @@ import org.slf4j.LoggerFactory;
 final class ScrubPass {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubPass.class);
 
-    /** Reads a file, and throws if it is corrupt. */
-    @FunctionalInterface
-    private interface Reading {
-        void run() throws IOException;
-    }
-
-    private record Step(Kind kind, long bytes, Reading reading) {}
+    /** @param reading reads a file, and throws if it is corrupt */
+    private record Step(Kind kind, long bytes, IORunnable reading) {}
 
     private final DataDirectory directory;
     private final List<Step> steps = new ArrayList<>();
@@ -114,7 +110,7 @@ final class ScrubPass {
      * Reads from a snapshot, and ignores a failure if it is no longer the newest. JRaft deletes a snapshot only after
      * the next one has its name.
      */
-    private void whileNewest(long index, Reading reading) throws IOException {
+    private void whileNewest(long index, IORunnable reading) throws IOException {
         try {
             reading.run();
         } catch (IOException | StoreException e) {

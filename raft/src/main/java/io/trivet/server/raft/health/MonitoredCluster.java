@@ -28,7 +28,7 @@ record MonitoredCluster(RaftContext context, ClusterAdmin admin, RaftStorage sto
 
     @Override
     public long heldUpNanos() {
-        return storage.holdsUpFor(storage.commitIndex());
+        return storage.log().holdsUpFor(storage.commitIndex());
     }
 
     @Override

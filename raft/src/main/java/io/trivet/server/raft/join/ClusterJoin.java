@@ -90,8 +90,24 @@ public final class ClusterJoin {
         if (self.incarnation() != null) {
             await(new ReleaseCheck(scheduler, config.nodeId(), transport).run(store, members));
         }
-        MemberCheck.compareLists(config, members);
+        compareLists(config, members);
         return members;
+    }
+
+    /** Warns if the configuration lists other members than the cluster, whose list takes precedence. */
+    private static void compareLists(NodeConfig config, Members members) {
+        // Configurations need not list observers: there may be more than fit.
+        List<NodeConfig.Member> there = members.list().stream()
+                .filter(member -> !members.isObserver(member.id())
+                        || config.members().stream()
+                                .anyMatch(listed -> listed.id().equals(member.id())))
+                .toList();
+        String lists = Differences.between(config.members(), there);
+        if (members.current().index() > 0 && !lists.isEmpty()) {
+            LOG.warn(
+                    "the configuration here and the cluster there list different members, and the cluster's count: {}",
+                    lists);
+        }
     }
 
     private static <T> T await(CompletableFuture<T> checked) {

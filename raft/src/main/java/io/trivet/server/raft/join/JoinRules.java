@@ -83,7 +83,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
         if (incarnation == null) {
             return Step.waiting("waits for " + source.id());
         }
-        Member known = introduction.member(self.nodeId());
+        Member known = introduction.membership().member(self.nodeId());
         boolean rejoins = config.cluster().rejoins();
         boolean isFounder = isFounder(incarnation);
         if (!isFounder && introduction.hasRemoved(self.instance())) { // a founder may still have its vote

@@ -2,11 +2,11 @@ package io.trivet.server.raft.leader;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
-import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.LeaderConnection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +28,9 @@ public final class Leadership {
         LOSS
     }
 
-    /** Maps addresses to node ids. Implemented by {@link Members}; tests and the simulation have no store for that. */
-    @FunctionalInterface
-    public interface NodeIds {
-        /** The node id of a peer; null if it is not a member. */
-        @Nullable String nodeId(Address peer);
-    }
-
     private final Scheduler scheduler;
     private final String self;
-    private final NodeIds nodeIds;
+    private final Function<Address, @Nullable String> nodeIds;
     private volatile @Nullable List<Address> voters;
     private volatile @Nullable String leader;
     private volatile long term;
@@ -54,20 +47,17 @@ public final class Leadership {
     private long stoppedAt;
 
     /**
-     * Creates the leadership of a node without a network and without metrics.
-     *
      * @param self the id of this node
-     */
-    public Leadership(Scheduler scheduler, String self, NodeIds nodeIds) {
-        this(scheduler, self, nodeIds, new LeaderConnection(scheduler), nanos -> {});
-    }
-
-    /**
+     * @param nodeIds returns the id of a peer; null if it is not a member
      * @param connection knows when this node last had a message from a leader
      * @param leaderless receives for how many nanoseconds there was no leader, each time that this node becomes leader
      */
     public Leadership(
-            Scheduler scheduler, String self, NodeIds nodeIds, LeaderConnection connection, LongConsumer leaderless) {
+            Scheduler scheduler,
+            String self,
+            Function<Address, @Nullable String> nodeIds,
+            LeaderConnection connection,
+            LongConsumer leaderless) {
         this.scheduler = scheduler;
         this.self = self;
         this.nodeIds = nodeIds;
@@ -183,7 +173,7 @@ public final class Leadership {
 
     /** The node id of a peer, null when there is none or it is not a member. */
     public @Nullable String nodeId(@Nullable Address peer) {
-        return peer == null ? null : nodeIds.nodeId(peer);
+        return peer == null ? null : nodeIds.apply(peer);
     }
 
     private String name(@Nullable Address peer) {

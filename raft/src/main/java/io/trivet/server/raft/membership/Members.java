@@ -3,7 +3,6 @@ package io.trivet.server.raft.membership;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.Incarnation;
-import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * that was added later uses the list in its configuration until it has the log, since the founders may have moved.
  * Thread-safe.
  */
-public final class Members implements Leadership.NodeIds {
+public final class Members {
     private final Store store;
     private final Incarnation incarnation;
     private final String instance;
@@ -104,7 +103,6 @@ public final class Members implements Leadership.NodeIds {
     }
 
     /** The node id of a peer, null when there is none or it is not a member. */
-    @Override
     public @Nullable String nodeId(@Nullable Address peer) {
         return peer == null ? null : addressed().ids.get(peer);
     }

@@ -131,13 +131,11 @@ public final class VoterReconciler implements Runnable {
         return known != null && known.term() == term ? known : null;
     }
 
-    /** Updates the {@link #electorate}. Has to run on the thread after each election, as reads wait for it. */
-    public void countVoters() {
-        readVoters();
-    }
-
-    /** Updates the {@link #electorate} and returns the voters; null unless this node is an established leader. */
-    private @Nullable Set<Address> readVoters() {
+    /**
+     * Updates the {@link #electorate} and returns the voters; null unless this node is an established leader. Has to run on the thread
+     * after each election, as reads wait for it.
+     */
+    public @Nullable Set<Address> countVoters() {
         long term = leadership.leadingTerm();
         Set<Address> voters;
         try {
@@ -180,7 +178,7 @@ public final class VoterReconciler implements Runnable {
     @Override
     public void run() {
         long term = leadership.leadingTerm();
-        Set<Address> voters = readVoters();
+        Set<Address> voters = countVoters();
         if (voters != null && !step.isDone()) {
             remind();
         } else if (voters != null) {

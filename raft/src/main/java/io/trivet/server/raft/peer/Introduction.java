@@ -2,9 +2,7 @@ package io.trivet.server.raft.peer;
 
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
-import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What a node reports about itself and its cluster, before two nodes exchange any Raft message.
@@ -28,14 +26,9 @@ public record Introduction(
         boolean confirmed,
         long term,
         String leader,
-        boolean excludesLateVotes,
+        boolean excludesLateVotes, // Remove at floor 11, but keep sending true: 0.10.0 reads it
         boolean requiresTokens,
         boolean hasFormingOrder) {
-
-    /** The introduction of a node that knows no leader. */
-    public Introduction(NodeIdentity identity, Membership membership, int level, boolean confirmed, long term) {
-        this(identity, membership, level, confirmed, term, "", false, false, false);
-    }
 
     public boolean isMember() {
         return identity.state() == NodeIdentity.State.MEMBER;
@@ -48,9 +41,5 @@ public record Introduction(
     /** Whether a quorum of a cluster incarnation has confirmed that it removed an instance. */
     public boolean confirmsRemoval(Incarnation of, String instance) {
         return confirmed && identity.isOf(of) && hasRemoved(instance);
-    }
-
-    public @Nullable Member member(String id) {
-        return membership.member(id);
     }
 }

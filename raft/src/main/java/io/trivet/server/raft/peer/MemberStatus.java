@@ -52,42 +52,8 @@ public record MemberStatus(
         long freeBytes,
         RootToken rootToken) {
 
-    /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0. */
+    /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0 (Remove at floor 11: that case). */
     public static final long UNKNOWN_SPACE = Long.MAX_VALUE;
-
-    /** The status of a member that receives no snapshot, and reports nothing about its disk or its lag. */
-    public MemberStatus(
-            Role role,
-            long term,
-            @Nullable String leader,
-            long appliedIndex,
-            long committedIndex,
-            long revision,
-            String version,
-            int level,
-            int clusterLevel,
-            String shortage) {
-        this(
-                role,
-                term,
-                leader,
-                appliedIndex,
-                committedIndex,
-                revision,
-                version,
-                level,
-                clusterLevel,
-                shortage,
-                LoadingProgress.NONE,
-                Map.of(),
-                "",
-                Duration.ZERO,
-                new Integrity(Integrity.Check.NONE, false, null),
-                Candidacy.DEFAULT,
-                false,
-                UNKNOWN_SPACE,
-                RootToken.UNKNOWN);
-    }
 
     /**
      * Whether it needs a snapshot and lacks space. It takes no entries meanwhile, so writes do not fill its disk, and
@@ -156,6 +122,10 @@ public record MemberStatus(
 
     /** The status of a node that is repairing itself. It takes no part in Raft, so it counts as unreachable. */
     public static MemberStatus inRepair(String fault, LoadingProgress loading) {
+        return unreachable(fault, loading, true);
+    }
+
+    private static MemberStatus unreachable(String fault, LoadingProgress loading, boolean isCorrupt) {
         return new MemberStatus(
                 Role.UNREACHABLE,
                 0,
@@ -171,7 +141,7 @@ public record MemberStatus(
                 Map.of(),
                 fault,
                 Duration.ZERO,
-                new Integrity(Integrity.Check.NONE, true, null),
+                new Integrity(Integrity.Check.NONE, isCorrupt, null),
                 Candidacy.DEFAULT,
                 false,
                 UNKNOWN_SPACE,
@@ -179,7 +149,7 @@ public record MemberStatus(
     }
 
     /** The status of a member that did not respond. */
-    public static final MemberStatus UNREACHABLE = new MemberStatus(Role.UNREACHABLE, 0, null, 0, 0, 0, "", 0, 0, "");
+    public static final MemberStatus UNREACHABLE = unreachable("", LoadingProgress.NONE, false);
 
     /**
      * The part of the status that decides which member should lead.

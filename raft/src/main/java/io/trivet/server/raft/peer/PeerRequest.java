@@ -66,7 +66,7 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
 
         /** Whether this request is also sent between nodes that are not in the same cluster incarnation. */
         public boolean isBeforeAdmission() {
-            return this == INTRODUCE || this == JOIN || isOfTakeover();
+            return this == INTRODUCE || this == JOIN || this == PRESENCE || this == REPORT_LOG || this == TAKE_OVER;
         }
 
         /** Whether a node may send this although its certificate names no member. Such a request changes nothing, and returns no data. */
@@ -77,11 +77,6 @@ public record PeerRequest(Kind kind, String group, long timeoutMillis, byte[] bo
         /** Whether this request is part of a repair. Only members may send those; see {@link Recipient}. */
         public boolean isOfRepair() {
             return this == REPORT_FOR_REPAIR || this == READ_LOG || this == OFFER_SNAPSHOT;
-        }
-
-        /** Whether this request is part of a takeover. */
-        public boolean isOfTakeover() {
-            return this == PRESENCE || this == REPORT_LOG || this == TAKE_OVER;
         }
     }
 }

@@ -77,12 +77,6 @@ public final class PeerTransport {
         return ask(to, question.kind(), question.body(), deadline).thenApply(response -> question.read(to, response));
     }
 
-    /** Sends the same request to several members. */
-    public <T> CompletableFuture<Responses<Address, T>> askAll(
-            Collection<Address> all, Question<T> question, Deadline deadline) {
-        return Responses.ofAll(all, deadline, (member, by) -> ask(member, question, by));
-    }
-
     /**
      * Why the nodes at these addresses did not respond to their last requests; empty if they did, or were sent none.
      */

@@ -3,18 +3,14 @@ package io.trivet.server.raft.peer;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
 import java.io.IOException;
+import org.apache.commons.io.function.IOFunction;
 
 /** A request to a member, and how its response is read. */
-public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder) {
+public record Question<T>(PeerRequest.Kind kind, byte[] body, IOFunction<byte[], T> decoder) {
     public static final Question<MemberStatus> STATUS =
             new Question<>(PeerRequest.Kind.STATUS, PeerCodec::decodeStatus);
     public static final Question<Introduction> INTRODUCTION =
             new Question<>(PeerRequest.Kind.INTRODUCE, PeerCodec::decodeIntroduction);
-
-    @FunctionalInterface
-    public interface Decoder<T> {
-        T decode(byte[] body) throws IOException;
-    }
 
     /** A node has understood a request, and refused it. */
     public static final class RefusedException extends RuntimeException {
@@ -24,7 +20,7 @@ public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder
     }
 
     /** A request without a body. */
-    public Question(PeerRequest.Kind kind, Decoder<T> decoder) {
+    public Question(PeerRequest.Kind kind, IOFunction<byte[], T> decoder) {
         this(kind, new byte[0], decoder);
     }
 
@@ -34,7 +30,7 @@ public record Question<T>(PeerRequest.Kind kind, byte[] body, Decoder<T> decoder
             throw new RefusedException(from + " has refused: " + response.message());
         }
         try {
-            return decoder.decode(response.body());
+            return decoder.apply(response.body());
         } catch (IOException e) {
             throw FailureException.unknown(from + " has sent an unreadable response: " + e.getMessage());
         }

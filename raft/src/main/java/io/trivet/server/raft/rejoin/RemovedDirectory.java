@@ -94,7 +94,7 @@ public final class RemovedDirectory {
             case NEW -> other.hasRemoved(self.instance()); // before it had learned that it was accepted
             case RESTORING, TAKING_OVER, LEFT_OUT, DIVERGED -> false;
         };
-        Member listed = other.member(self.nodeId());
+        Member listed = other.membership().member(self.nodeId());
         return isRemoved
                 && other.confirmed()
                 && listed != null

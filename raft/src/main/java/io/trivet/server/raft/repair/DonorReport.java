@@ -4,7 +4,6 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -62,7 +61,7 @@ public record DonorReport(
     }
 
     static DonorReport decode(byte[] bytes) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a member's report for a repair");
+        ByteReader in = new ByteReader(bytes, "a member's report for a repair");
         in.version(VERSION);
         return new DonorReport(
                 in.text(),

@@ -9,6 +9,7 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.peer.Question;
+import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.ByteReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -63,8 +64,8 @@ final class Donors {
     }
 
     private <T> Map<Address, T> askAll(Collection<Address> members, Question<T> question) {
-        return transport
-                .askAll(members, question, Deadline.after(REPORT_TIMEOUT, scheduler))
+        Deadline deadline = Deadline.after(REPORT_TIMEOUT, scheduler);
+        return Responses.ofAll(members, deadline, (member, by) -> transport.ask(member, question, by))
                 .join()
                 .received();
     }
@@ -76,7 +77,7 @@ final class Donors {
     }
 
     private static List<byte[]> records(byte[] body) {
-        return new ByteReader(ByteBuffer.wrap(body), "a member's records").list(Integer.BYTES, ByteReader::bytes);
+        return new ByteReader(body, "a member's records").list(Integer.BYTES, ByteReader::bytes);
     }
 
     /** The URI of a member's snapshot; empty when it has none, or does not respond. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.commons.io.function.IOFunction;
 
 /**
  * Writes the log between a snapshot and the entry at which a repair's plan ends, from all logs that have a part of it. Two logs with the
@@ -17,17 +18,12 @@ import java.util.TreeSet;
  * the copy is right if it arrives at the planned entry. Used by one thread, which it blocks.
  */
 final class LogCopy {
-    /** Reads records of a log, like {@link RecordSource#read(long, int)}. */
-    @FunctionalInterface
-    interface Reader {
-        List<byte[]> read(long from) throws IOException;
-    }
-
     /**
      * @param id the id of the member whose log it is
+     * @param log reads its records from an index on, like {@link RecordSource#read(long, int)}
      * @param committedIndex the index up to which the log is known to have the committed entries
      */
-    record Source(String id, Reader log, long committedIndex) {}
+    record Source(String id, IOFunction<Long, List<byte[]>> log, long committedIndex) {}
 
     private final List<Source> sources;
     private final EntryId last;
@@ -77,7 +73,7 @@ final class LogCopy {
         for (Source source : sources) {
             boolean followsBase = isBase && source.committedIndex() >= at.index();
             long from = followsBase ? at.index() + 1 : at.index();
-            List<Copy> entries = decode(source.log().read(from), from);
+            List<Copy> entries = decode(source.log().apply(from), from);
             if (followsBase && !entries.isEmpty() && entries.get(0).id().term() >= at.term()) {
                 used.add(source.id());
                 return entries;

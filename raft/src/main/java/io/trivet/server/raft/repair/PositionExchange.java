@@ -17,7 +17,6 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Member;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -268,7 +267,7 @@ public final class PositionExchange implements AutoCloseable {
 
     /** Checks and merges a member's positions. Returns whether the sender claims to lead. */
     private boolean receive(byte[] message) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(message), "a member's marks");
+        ByteReader in = new ByteReader(message, "a member's marks");
         in.version(VERSION);
         String id = in.text();
         Address from = Address.parse(in.text());

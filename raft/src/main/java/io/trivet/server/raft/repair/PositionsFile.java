@@ -37,12 +37,12 @@ record PositionsFile(String incarnation, List<Address> members, Map<String, Ackn
     }
 
     private static PositionsFile decode(byte[] bytes) throws IOException {
-        ByteReader file = new ByteReader(ByteBuffer.wrap(bytes), "the marks");
+        ByteReader file = new ByteReader(bytes, "the marks");
         byte[] content = file.bytes();
         if (file.counter() != checksum(content)) {
             throw new IOException("its checksum differs");
         }
-        ByteReader in = new ByteReader(ByteBuffer.wrap(content), "the marks");
+        ByteReader in = new ByteReader(content, "the marks");
         in.version(VERSION);
         return new PositionsFile(
                 in.text(), in.list(Integer.BYTES, one -> Address.parse(one.text())), readPositions(in));

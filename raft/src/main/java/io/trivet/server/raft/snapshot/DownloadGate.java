@@ -2,6 +2,7 @@ package io.trivet.server.raft.snapshot;
 
 import io.trivet.server.raft.peer.LoadingProgress;
 import java.io.IOException;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,12 +15,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DownloadGate {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.raft.storage.DownloadGate");
-
-    /** The disk, as {@link StorageSpace#downloadShortage} describes it. */
-    @FunctionalInterface
-    interface Space {
-        String downloadShortage(LoadingProgress loading, int files);
-    }
 
     /** The download does not fit. */
     static final class NoSpaceException extends IOException {
@@ -38,11 +33,12 @@ final class DownloadGate {
         static final Refusal NONE = new Refusal("", LoadingProgress.NONE, -1);
     }
 
-    private final Space space;
+    private final BiFunction<LoadingProgress, Integer, String> space;
     private final LongSupplier appliedIndex;
     private volatile Refusal last = Refusal.NONE;
 
-    DownloadGate(Space space, LongSupplier appliedIndex) {
+    /** @param space as {@link StorageSpace#downloadShortage} */
+    DownloadGate(BiFunction<LoadingProgress, Integer, String> space, LongSupplier appliedIndex) {
         this.space = space;
         this.appliedIndex = appliedIndex;
     }
@@ -53,7 +49,7 @@ final class DownloadGate {
      * @param files how many of its files have not arrived completely
      */
     void requireSpace(LoadingProgress loading, int files) throws NoSpaceException {
-        String shortage = space.downloadShortage(loading, files);
+        String shortage = space.apply(loading, files);
         boolean waited = !refusal().shortage().isEmpty();
         if (shortage.isEmpty()) {
             last = Refusal.NONE;

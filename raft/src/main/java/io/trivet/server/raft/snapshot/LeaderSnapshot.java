@@ -23,6 +23,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import org.apache.commons.io.function.IOConsumer;
 
 /**
  * The snapshot that the leader offers, which is read part by part. After the leader has closed it, it
@@ -38,12 +39,6 @@ final class LeaderSnapshot {
      * it, and this node would take the leader for dead.
      */
     private static final long LONGEST_TRANSFER = Duration.ofMillis(500).toNanos();
-
-    /** Receives the length of each part that is written, and may abort the copy with an exception. */
-    @FunctionalInterface
-    interface Progress {
-        void arrived(long bytes) throws IOException;
-    }
 
     /** Sends a request to the member that offers the snapshot. */
     @FunctionalInterface
@@ -95,10 +90,12 @@ final class LeaderSnapshot {
      * Appends to a file what it lacks of one of the snapshot's files.
      *
      * @param name the file's name in the checkpoint's directory
+     * @param progress receives the length of each part that is written, and may abort the copy with an exception
      * @throws RemotingException when the leader does not send the rest
      * @throws IOException when the file cannot be written
      */
-    void append(String name, Path file, Progress progress) throws IOException, RemotingException, InterruptedException {
+    void append(String name, Path file, IOConsumer<Long> progress)
+            throws IOException, RemotingException, InterruptedException {
         try (FileChannel out = Disk.createFile(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             boolean isEof = false;
             while (!isEof) {
@@ -106,7 +103,7 @@ final class LeaderSnapshot {
                 for (ByteBuffer bytes = part.getData().asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
                     out.write(bytes);
                 }
-                progress.arrived(part.getData().size());
+                progress.accept((long) part.getData().size());
                 isEof = part.getEof();
             }
             out.force(true);

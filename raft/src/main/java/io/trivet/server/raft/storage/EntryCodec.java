@@ -7,10 +7,12 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import io.trivet.server.log.LogRecord;
+import io.trivet.server.log.RecordSource;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.node.Voters;
 import io.trivet.server.raft.peer.PeerIds;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,15 @@ public final class EntryCodec {
     public static @Nullable RaftEntry decode(byte @Nullable [] data) {
         LogEntry entry = parse(data);
         return entry == null || entry.isCorrupted() ? null : view(entry);
+    }
+
+    /** Reads an entry that the log must have. */
+    public static RaftEntry read(RecordSource log, long index) throws IOException {
+        RaftEntry entry = decode(log.read(index));
+        if (entry == null) {
+            throw new IOException("the raft log is damaged at index " + index);
+        }
+        return entry;
     }
 
     /** An entry, and its record for another log. */

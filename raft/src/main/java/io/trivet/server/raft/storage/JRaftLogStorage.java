@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -240,7 +241,7 @@ public final class JRaftLogStorage implements LogStorage {
      *
      * @param committed the last committed entry
      */
-    long holdsUpFor(long committed) {
+    public long holdsUpFor(long committed) {
         return committed <= syncedIndex ? 0 : writing.nanos();
     }
 
@@ -360,14 +361,10 @@ public final class JRaftLogStorage implements LogStorage {
         return cut(() -> log().restart(nextLogIndex));
     }
 
-    private interface Cut {
-        void make() throws IOException;
-    }
-
-    private boolean cut(Cut cut) {
+    private boolean cut(IORunnable cut) {
         writing.start();
         try {
-            cut.make();
+            cut.run();
             return true;
         } catch (ClosedChannelException e) {
             LOG.debug("the node stops, and cuts its log after the next snapshot", e);

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +50,7 @@ public final class RaftMeta implements RaftMetaStorage {
     private final Stopwatch writing;
     private final BooleanSupplier isNew;
     private volatile boolean hasVoted;
-    private volatile Permit permit = candidate -> true;
+    private volatile Predicate<String> permit = candidate -> true;
     private PeerId votedFor = PeerId.emptyPeer();
     private Consumer<RaftException> failed = failure -> {};
 
@@ -74,15 +75,10 @@ public final class RaftMeta implements RaftMetaStorage {
             long term, String candidate, @Nullable String corruption) {}
 
     /**
-     * Consulted before each vote is stored, with JRaft's lock held. JRaft neither sends nor counts a vote that was not
-     * stored.
+     * @param required tests the candidate before each vote is stored, with JRaft's lock held. JRaft neither sends nor
+     *     counts a vote that was not stored
      */
-    @FunctionalInterface
-    public interface Permit {
-        boolean allowsVote(String candidate);
-    }
-
-    public void require(Permit required) {
+    public void require(Predicate<String> required) {
         permit = required;
     }
 
@@ -169,7 +165,9 @@ public final class RaftMeta implements RaftMetaStorage {
         try {
             Vote vote = read(raft);
             if (vote != null) {
-                load(vote);
+                votedFor = new PeerId();
+                votedFor.parse(vote.candidate());
+                term.set(vote.term());
             } else if (!isNew.getAsBoolean()) {
                 throw new IllegalStateException("raft/meta/raft_meta is gone; the node has forgotten its vote");
             }
@@ -177,12 +175,6 @@ public final class RaftMeta implements RaftMetaStorage {
         } catch (IOException e) {
             throw new IllegalStateException("raft/meta/raft_meta cannot be read: " + Disk.reason(e), e);
         }
-    }
-
-    private void load(Vote vote) {
-        votedFor = new PeerId();
-        votedFor.parse(vote.candidate());
-        term.set(vote.term());
     }
 
     /** Whether this node has voted since its start, for itself or another. Thread-safe. */
@@ -212,7 +204,7 @@ public final class RaftMeta implements RaftMetaStorage {
 
     @Override
     public boolean setTermAndVotedFor(long newTerm, PeerId candidate) {
-        boolean isAllowed = permit.allowsVote(candidate.toString());
+        boolean isAllowed = permit.test(candidate.toString());
         return store(newTerm, isAllowed ? candidate : PeerId.emptyPeer()) && isAllowed;
     }
 

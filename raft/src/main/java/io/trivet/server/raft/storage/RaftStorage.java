@@ -95,11 +95,6 @@ public final class RaftStorage implements LogState, AutoCloseable {
         return log.writingNanos();
     }
 
-    /** See {@link JRaftLogStorage#holdsUpFor}. */
-    public long holdsUpFor(long committed) {
-        return log.holdsUpFor(committed);
-    }
-
     @Override
     public long term() {
         return meta.getTerm();

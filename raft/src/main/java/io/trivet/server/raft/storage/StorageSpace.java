@@ -86,11 +86,8 @@ public final class StorageSpace implements AutoCloseable {
      *
      * @param snapshots the directory of the snapshots
      */
-    public StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk) {
-        this(scheduler, limits, store, snapshots, disk, new InodeMonitor(scheduler, disk));
-    }
-
-    StorageSpace(Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk, InodeMonitor inodes) {
+    public StorageSpace(
+            Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk, InodeMonitor inodes) {
         this.limits = limits;
         this.store = store;
         this.snapshots = snapshots;

@@ -11,7 +11,6 @@ import io.trivet.server.directory.Takeover;
 import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.EntryId;
-import io.trivet.server.raft.node.RaftEntry;
 import io.trivet.server.raft.node.Voters;
 import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.server.raft.storage.RaftMeta;
@@ -74,7 +73,8 @@ public final class LogFork {
         RaftMeta.write(directory.raft(), takeover.term(), RaftMeta.NO_VOTE);
         try (SegmentedLog log = SegmentedLog.open(DataFiles.log(directory.raft()), (index, kind, data) -> {})) {
             long next = log.lastIndex() + 1;
-            while (next > log.firstIndex() && term(log, next - 1) >= incarnation.firstTerm()) {
+            while (next > log.firstIndex()
+                    && EntryCodec.read(log, next - 1).id().term() >= incarnation.firstTerm()) {
                 next--; // an attempt before a crash has appended it
             }
             // JRaft notifies the state machine of a configuration only by its joint entry. A lone voter elects itself
@@ -88,14 +88,6 @@ public final class LogFork {
                     EntryCodec.configuration(new EntryId(next + 1, takeover.term()), new Voters(voters, voters)),
                     EntryCodec.configuration(new EntryId(next + 2, takeover.term()), new Voters(voters, List.of()))));
         }
-    }
-
-    private static long term(SegmentedLog log, long index) throws IOException {
-        RaftEntry entry = EntryCodec.decode(log.read(index));
-        if (entry == null) {
-            throw new IOException("the raft log is damaged at index " + index);
-        }
-        return entry.id().term();
     }
 
     private static byte[] command(Incarnation incarnation, Takeover takeover) {

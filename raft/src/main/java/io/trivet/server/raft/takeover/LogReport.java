@@ -4,7 +4,6 @@ import io.trivet.server.raft.node.EntryId;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.Membership;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 
@@ -92,7 +91,7 @@ record LogReport(
     }
 
     static LogReport decode(byte[] bytes) {
-        ByteReader in = new ByteReader(ByteBuffer.wrap(bytes), "a member's report on its log");
+        ByteReader in = new ByteReader(bytes, "a member's report on its log");
         in.version(VERSION);
         return new LogReport(
                 in.text(),

@@ -5,6 +5,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.node.RaftLog;
 import io.trivet.server.raft.node.Voters;
@@ -130,9 +131,7 @@ public final class OwnLog {
             all.remove(listed);
             removed.add(listed.instance());
         }
-        NodeConfig.Member self = config.self();
-        all.add(new Member(
-                self.id(), instance, self.raft().toString(), self.http().toString()));
+        all.add(Members.unjoined(config.self()).joined(instance));
         return new Membership(known.index(), all, removed);
     }
 

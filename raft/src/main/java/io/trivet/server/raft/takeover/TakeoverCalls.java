@@ -13,7 +13,6 @@ import io.trivet.server.raft.peer.Responses;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.TokenVersion;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,9 +56,7 @@ record TakeoverCalls(
 
     /** Decodes the token in the body of a {@code REPORT_LOG} request. */
     static @Nullable TokenVersion token(byte[] body) {
-        return body.length == 0
-                ? null
-                : TokenVersion.read(new ByteReader(ByteBuffer.wrap(body), "an operator's token"));
+        return body.length == 0 ? null : TokenVersion.read(new ByteReader(body, "an operator's token"));
     }
 
     CompletableFuture<LogReport> ownReport() {
@@ -74,15 +71,12 @@ record TakeoverCalls(
      */
     CompletableFuture<PresenceReport> decide(Address source, NodeIdentity bearer) {
         Deadline deadline = Deadline.after(DISK_TIMEOUT, scheduler);
-        return ask(
-                source,
-                new Question<>(Kind.TAKE_OVER, PresenceReport.encode(bearer), PresenceReport::decode),
-                deadline);
+        return ask(source, new Question<>(Kind.TAKE_OVER, bearer.encode(), PresenceReport::decode), deadline);
     }
 
     /** Notifies members of the takeover that the source has decided. Completes when each has responded or failed. */
     CompletableFuture<?> announce(List<Address> members, NodeIdentity source) {
-        Question<Boolean> news = new Question<>(Kind.TAKE_OVER, PresenceReport.encode(source), body -> true);
+        Question<Boolean> news = new Question<>(Kind.TAKE_OVER, source.encode(), body -> true);
         return Responses.ofAll(members, Deadline.after(TIMEOUT, scheduler), (member, by) -> ask(member, news, by));
     }
 

@@ -292,7 +292,7 @@ final class TakeoverPlan {
                 Math.max(highest(LogReport::term), own.firstTerm()) + SKIPPED_TERMS,
                 highest(LogReport::clusterMillis),
                 lost.stream().collect(Collectors.toMap(Member::id, this::reason)));
-        return new Incarnation(NodeIdentity.random(), members, takeover);
+        return new Incarnation(NodeIdentity.random(), members, takeover, 0);
     }
 
     private String reason(Member silent) {

@@ -15,7 +15,6 @@ import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.PeerTransport;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.statemachine.command.TokenVersion;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -121,11 +120,6 @@ public final class Takeovers implements AutoCloseable {
      */
     public CompletableFuture<Incarnation> takeOver(Set<String> lost, @Nullable TokenVersion token) {
         return TakeoverTasks.on(surveys, () -> coordinator.takeOver(lost, token));
-    }
-
-    /** The presence of a node before it takes part in Raft. */
-    public static byte[] presenceAtStart(NodeIdentity identity) {
-        return new PresenceReport(identity, false, List.of()).encode();
     }
 
     /** Responds to a request that is part of a takeover. */

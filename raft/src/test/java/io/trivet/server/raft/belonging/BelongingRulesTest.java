@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.directory.NodeIdentity.State;
@@ -28,7 +29,7 @@ class BelongingRulesTest {
 
     private static final Member A2 = member("a2", "of a2");
     private static final Member B = member("b", "of b");
-    private static final Incarnation OWN = new Incarnation("old", List.of());
+    private static final Incarnation OWN = new Incarnation("old", List.of(), null, 0);
     private static final Incarnation OF_B = new Incarnation(
             "new",
             List.of(B),
@@ -44,7 +45,8 @@ class BelongingRulesTest {
                     Duration.ZERO,
                     9,
                     0,
-                    Map.of()));
+                    Map.of()),
+            0);
 
     private static Member member(String id, String instance) {
         return new Member(id, instance, id + ":1", id + ":2");
@@ -52,7 +54,8 @@ class BelongingRulesTest {
 
     private static PresenceReport presence(String instance, Incarnation incarnation, String... removed)
             throws IOException {
-        NodeIdentity identity = new NodeIdentity("n", "c", instance, NodeIdentity.EMPTY, State.MEMBER, incarnation);
+        NodeIdentity identity =
+                new NodeIdentity("n", "c", instance, NodeIdentity.EMPTY, State.MEMBER, incarnation, Fence.NONE, null);
         return PresenceReport.decode(new PresenceReport(identity, false, List.of(removed)).encode());
     }
 
@@ -113,7 +116,7 @@ class BelongingRulesTest {
         Membership withoutIt = new Membership(5, List.of(A2), List.of("of a1"));
         List<BelongingReport> reports = List.of(
                 report(OWN, new Membership(5, List.of(A2), List.of("of b")), true, true),
-                report(new Incarnation("restored", List.of()), withoutIt, true, true),
+                report(new Incarnation("restored", List.of(), null, 0), withoutIt, true, true),
                 new BelongingReport(Peer.of(A2, withoutIt), presence("of a2", OWN, "of a1"), null));
         assertEquals(new BelongingVerdict.Stays(), rules(true, "of a1").decide(reports));
     }
@@ -142,7 +145,7 @@ class BelongingRulesTest {
                         B,
                         presence("of b", OF_B),
                         A2,
-                        presence("of a2", new Incarnation("other", List.of()), "of b"))));
+                        presence("of a2", new Incarnation("other", List.of(), null, 0), "of b"))));
     }
 
     @Test

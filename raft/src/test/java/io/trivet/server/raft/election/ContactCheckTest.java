@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import org.junit.jupiter.api.Test;
 
 class ContactCheckTest {
-    private static final MemberStatus LEADER = new MemberStatus(Role.LEADER, 1, "a", 100, 100, 1, "", 1, 1, "");
+    private static final MemberStatus LEADER = Statuses.of(Role.LEADER, 1, "a", 100, 100, 1, "", 1, 1, "");
 
     @Test
     void aNodeFollowsALeaderThatAnswers_ifItHasItsEntriesOrGetsOn() {

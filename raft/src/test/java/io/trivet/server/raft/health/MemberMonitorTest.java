@@ -15,15 +15,18 @@ import io.trivet.server.raft.leader.Proposer;
 import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.PlayedNode;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.server.raft.snapshot.RaftSnapshots;
 import io.trivet.server.raft.snapshot.SnapshotSchedule;
 import io.trivet.server.raft.status.RaftContext;
 import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.server.raft.storage.InodeMonitor;
 import io.trivet.server.raft.storage.LogDisk;
 import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.storage.StorageSpace;
@@ -59,7 +62,8 @@ class MemberMonitorTest {
     private static final Command RAISE = new Command.RaiseLevel(Level.NEWEST);
 
     private final ManualScheduler clock = new ManualScheduler();
-    private final Leadership leadership = new Leadership(clock, "n1", peer -> null);
+    private final Leadership leadership =
+            new Leadership(clock, "n1", peer -> null, new LeaderConnection(clock), ignored -> {});
     private final TestMembers network = new TestMembers();
     private final AtomicInteger questions = new AtomicInteger();
     private final BlockingQueue<Command> proposed = new LinkedBlockingQueue<>();
@@ -79,7 +83,7 @@ class MemberMonitorTest {
         Address other = TestMembers.freeAddress();
         network.serve(other, request -> {
             questions.incrementAndGet();
-            MemberStatus status = new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", Level.NEWEST, 2, shortage);
+            MemberStatus status = Statuses.of(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", Level.NEWEST, 2, shortage);
             return CompletableFuture.completedFuture(PeerResponse.ok(PeerCodec.encode(status)));
         });
         NodeConfig config = ConfigLoader.load(null, List.of());
@@ -87,10 +91,18 @@ class MemberMonitorTest {
                 "f",
                 List.of(
                         new Member(config.nodeId(), "one", SELF.toString(), "127.0.0.1:2"),
-                        new Member("n2", "two", other.toString(), "127.0.0.1:3")));
+                        new Member("n2", "two", other.toString(), "127.0.0.1:3")),
+                null,
+                0);
         Members members = new Members(store, formation, "one", config);
 
-        StorageSpace space = new StorageSpace(clock, config.limits(), store, folder, new LogDisk.OfDirectory(folder));
+        StorageSpace space = new StorageSpace(
+                clock,
+                config.limits(),
+                store,
+                folder,
+                new LogDisk.OfDirectory(folder),
+                new InodeMonitor(clock, new LogDisk.OfDirectory(folder)));
         RaftStorage storage = new RaftStorage(clock, space, folder, store, new DiskHealth(clock), metrics);
         RaftSnapshots snapshots = new RaftSnapshots(clock, storage, store, "test", metrics);
         node.leads = true;

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a node without a cluster does next. It is one of n1, n2 and n3, and has the instance "new". */
 class JoinRulesTest {
 
-    private static final Incarnation FORMED = new Incarnation("f", List.of(member(1), member(2), member(3)));
+    private static final Incarnation FORMED = new Incarnation("f", List.of(member(1), member(2), member(3)), null, 0);
     private static final Member VACANT = member(1).joined("");
     private static final Member MOVED = new Member("n1", "", "host9:1", "host9:2");
 
@@ -56,7 +56,7 @@ class JoinRulesTest {
     private Path directory;
 
     private static NodeIdentity empty(String id, String instance) {
-        return new NodeIdentity(id, "c", instance, NodeIdentity.EMPTY, State.NEW, null);
+        return new NodeIdentity(id, "c", instance, NodeIdentity.EMPTY, State.NEW, null, Fence.NONE, null);
     }
 
     private NodeConfig config(int size, String... more) throws Exception {
@@ -118,7 +118,9 @@ class JoinRulesTest {
         List<Member> founders = List.of(
                 member(1).joined("new"), member(2).joined("of n2"), member(3).joined("of n3"));
         assertEquals(
-                Step.done(self.admitted(new Incarnation("fresh", founders)), "forms the cluster trivet with n2 and n3"),
+                Step.done(
+                        self.admitted(new Incarnation("fresh", founders, null, 0)),
+                        "forms the cluster trivet with n2 and n3"),
                 next(founder("n2"), founder("n3")));
 
         self = empty("n2", "new");
@@ -241,7 +243,8 @@ class JoinRulesTest {
     void when_aFounderWasRemovedBeforeItLearnedOfTheCluster_then_itIsAdmitted() throws Exception {
         self = empty("n1", member(1).instance());
         Membership members = new Membership(5, List.of(member(2), member(3)), List.of(self.instance()));
-        Introduction other = new Introduction(empty("n2", "i2").admitted(FORMED), members, Level.NEWEST, false, 7);
+        Introduction other = new Introduction(
+                empty("n2", "i2").admitted(FORMED), members, Level.NEWEST, false, 7, "", false, false, false);
         assertEquals(self.admitted(FORMED), next(other).admitted());
     }
 

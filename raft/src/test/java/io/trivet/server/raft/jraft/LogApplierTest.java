@@ -27,6 +27,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.snapshot.Snapshots;
 import io.trivet.server.raft.storage.CommitIndexAdvancer;
@@ -61,7 +62,12 @@ class LogApplierTest {
     @TempDir
     private Path folder;
 
-    private final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> "n1");
+    private final Leadership leadership = new Leadership(
+            SystemScheduler.INSTANCE,
+            "n1",
+            peer -> "n1",
+            new LeaderConnection(SystemScheduler.INSTANCE),
+            ignored -> {});
     private final CompletableFuture<String> halted = new CompletableFuture<>();
     private Store store;
     private JRaftLogStorage log;

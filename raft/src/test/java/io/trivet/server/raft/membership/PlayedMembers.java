@@ -8,6 +8,7 @@ import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.Failure;
@@ -18,9 +19,11 @@ import io.trivet.server.raft.leader.Proposer;
 import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.node.PlayedNode;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
@@ -46,7 +49,8 @@ import java.util.stream.Stream;
 public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, AutoCloseable {
 
     public final ManualScheduler clock = new ManualScheduler();
-    public final Leadership leadership = new Leadership(clock, "n1", peer -> null);
+    public final Leadership leadership =
+            new Leadership(clock, "n1", peer -> null, new LeaderConnection(clock), ignored -> {});
     public final Store store;
     public final Members members;
     public final ClusterLevel level;
@@ -90,7 +94,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
         List<Member> founders =
                 IntStream.rangeClosed(1, size).mapToObj(PlayedMembers::member).toList();
         store = Store.open(directory.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
-        members = new Members(store, new Incarnation("f", founders), "i1", ConfigLoader.load(null, List.of()));
+        members = new Members(store, new Incarnation("f", founders, null, 0), "i1", ConfigLoader.load(null, List.of()));
         Proposer proposer = (command, deadline) -> {
             Runnable before = beforeEntry;
             beforeEntry = () -> {};
@@ -115,7 +119,8 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
 
     public static Newcomer newcomer(String id, String instance, int level, boolean rejoins) {
         return new Newcomer(
-                new NodeIdentity(id, "test", instance, NodeIdentity.EMPTY, NodeIdentity.State.NEW, null),
+                new NodeIdentity(
+                        id, "test", instance, NodeIdentity.EMPTY, NodeIdentity.State.NEW, null, Fence.NONE, null),
                 level,
                 rejoins);
     }
@@ -165,7 +170,7 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
     public MemberStatus statusOf(Member member) {
         return down.contains(member.id())
                 ? MemberStatus.UNREACHABLE
-                : new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "", Level.NEWEST, store.level(), "");
+                : Statuses.of(Role.FOLLOWER, 1, "n1", 1, 1, 0, "", Level.NEWEST, store.level(), "");
     }
 
     @Override

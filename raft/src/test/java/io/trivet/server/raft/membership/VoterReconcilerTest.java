@@ -14,8 +14,10 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.leader.LeaderDrain;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.node.PlayedNode;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
@@ -37,7 +39,8 @@ class VoterReconcilerTest implements MemberSource {
     private static final Address PEER3 = new Address("127.0.0.1", 3);
 
     private final ManualScheduler clock = new ManualScheduler();
-    private final Leadership leadership = new Leadership(clock, "n1", peer -> null);
+    private final Leadership leadership =
+            new Leadership(clock, "n1", peer -> null, new LeaderConnection(clock), ignored -> {});
     private final LeaderDrain drain = new LeaderDrain(clock);
     private final List<String> steps = new ArrayList<>();
     private final List<CompletableFuture<Void>> ends = new ArrayList<>();
@@ -103,7 +106,7 @@ class VoterReconcilerTest implements MemberSource {
     public MemberStatus statusOf(Member member) {
         duringStatus.run();
         return reachable
-                ? new MemberStatus(Role.LEARNER, 1, "n1", appliedThere, appliedThere, 0, "test", 1, 1, "")
+                ? Statuses.of(Role.LEARNER, 1, "n1", appliedThere, appliedThere, 0, "test", 1, 1, "")
                 : MemberStatus.UNREACHABLE;
     }
 

@@ -145,7 +145,7 @@ class MemberHandshakeTest {
     @Test
     void when_aNamesakeOfAnotherIncarnationResponds_then_itsConnectionIsNotKept() throws Exception {
         NodeIdentity right = TestMembers.identity("b");
-        NodeIdentity namesake = right.admitted(new Incarnation("another", List.of()));
+        NodeIdentity namesake = right.admitted(new Incarnation("another", List.of(), null, 0));
         AtomicReference<Object> node = new AtomicReference<>(Identity.of(namesake, address.toString()));
         Listener listener = play(node);
         try (listener) {

@@ -55,7 +55,7 @@ class PeerCodecTest {
     @Test
     void when_introductionIsEncoded_then_itComesBack() throws IOException {
         Member member = new Member("n1", "abc", "h:1", "h:2");
-        NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Incarnation("f", List.of(member)));
+        NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Incarnation("f", List.of(member), null, 0));
         Introduction told = new Introduction(
                 identity,
                 new Membership(7, List.of(member, member), List.of("gone")),
@@ -133,7 +133,8 @@ class PeerCodecTest {
 
     @Test
     void when_anIntroductionLacksItsLastFields_then_onlyThatOfTheReleaseBeforeIsRead() throws IOException {
-        Introduction told = new Introduction(NodeIdentity.fresh("n1", "c"), Membership.NONE, 1, false, 0);
+        Introduction told =
+                new Introduction(NodeIdentity.fresh("n1", "c"), Membership.NONE, 1, false, 0, "", false, false, false);
         byte[] ofReleaseBefore = without(3, PeerCodec.encode(told));
 
         assertEquals(told, PeerCodec.decodeIntroduction(ofReleaseBefore));

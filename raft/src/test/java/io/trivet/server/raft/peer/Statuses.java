@@ -9,6 +9,40 @@ public final class Statuses {
 
     private Statuses() {}
 
+    /** That of a member that receives no snapshot, and reports nothing about its disk or its lag. */
+    public static MemberStatus of(
+            Role role,
+            long term,
+            String leader,
+            long applied,
+            long committed,
+            long revision,
+            String version,
+            int level,
+            int clusterLevel,
+            String shortage) {
+        return new MemberStatus(
+                role,
+                term,
+                leader,
+                applied,
+                committed,
+                revision,
+                version,
+                level,
+                clusterLevel,
+                shortage,
+                LoadingProgress.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                INTACT,
+                MemberStatus.Candidacy.DEFAULT,
+                false,
+                MemberStatus.UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
+    }
+
     /** That of a follower of {@code a} in the first term, which has applied all that it knows to be committed. */
     public static MemberStatus follower(
             long applied,

@@ -10,6 +10,7 @@ import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.raft.identity.IdentityCheck;
@@ -40,7 +41,14 @@ public final class TestMembers implements AutoCloseable {
 
     static NodeIdentity identity(String id) {
         return new NodeIdentity(
-                id, "test", "of " + id, NodeIdentity.EMPTY, NodeIdentity.State.MEMBER, new Incarnation("f", List.of()));
+                id,
+                "test",
+                "of " + id,
+                NodeIdentity.EMPTY,
+                NodeIdentity.State.MEMBER,
+                new Incarnation("f", List.of(), null, 0),
+                Fence.NONE,
+                null);
     }
 
     static NodeConfig config(String id, Address raft) {
@@ -93,7 +101,8 @@ public final class TestMembers implements AutoCloseable {
      * @param isOld whether it omits the fields that 0.9.0 and 0.10.0 have added
      */
     public void introduce(NodeConfig.Member member, int level, boolean isOld) {
-        byte[] all = PeerCodec.encode(new Introduction(identity(member.id()), Membership.NONE, level, false, 0));
+        byte[] all = PeerCodec.encode(
+                new Introduction(identity(member.id()), Membership.NONE, level, false, 0, "", false, false, false));
         PeerResponse response = PeerResponse.ok(isOld ? Arrays.copyOf(all, all.length - Short.BYTES - 3) : all);
         serve(member.raft(), check(member.id(), member.raft()), request -> CompletableFuture.completedFuture(response));
     }

@@ -10,6 +10,7 @@ import io.trivet.server.raft.membership.MemberSource;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.node.PlayedNode;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.storage.PlayedLog;
 import io.trivet.statemachine.Store;
@@ -23,7 +24,12 @@ import java.util.stream.IntStream;
 
 /** What a leader knows of its term, its voters and its commit index.  */
 final class PlayedLeader implements MemberSource {
-    final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
+    final Leadership leadership = new Leadership(
+            SystemScheduler.INSTANCE,
+            "n1",
+            peer -> null,
+            new LeaderConnection(SystemScheduler.INSTANCE),
+            ignored -> {});
 
     Membership members = members("a", "b", "c");
     final PlayedLog log = new PlayedLog();
@@ -90,7 +96,7 @@ final class PlayedLeader implements MemberSource {
         for (Address other : others) {
             all.add(new Member("at-" + other.port(), "in-" + other.port(), other.toString(), other.toString()));
         }
-        return new Members(empty, new Incarnation("f", all), "a", ConfigLoader.load(null, List.of()));
+        return new Members(empty, new Incarnation("f", all, null, 0), "a", ConfigLoader.load(null, List.of()));
     }
 
     /** The first is at port 1, and so on. */

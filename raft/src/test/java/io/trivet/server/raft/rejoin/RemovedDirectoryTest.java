@@ -9,6 +9,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.directory.NodeIdentity.State;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RemovedDirectoryTest {
     private static final Address RAFT = new Address("n2", 1);
-    private static final Incarnation OWN = new Incarnation("own", List.of());
+    private static final Incarnation OWN = new Incarnation("own", List.of(), null, 0);
     private static final Member VACANT = new Member("n2", "", "n2:1", "n2:2");
 
     @Test
@@ -41,7 +42,8 @@ class RemovedDirectoryTest {
     void when_aPartOfTheProofIsMissing_then_itsDataStays() {
         assertFalse(moves(State.REMOVED, OWN, VACANT, "old", false), "no quorum");
         assertFalse(moves(State.MEMBER, OWN, VACANT, "another", true), "not removed");
-        assertFalse(moves(State.MEMBER, new Incarnation("takeover", List.of()), VACANT, "old", true), "left out");
+        assertFalse(
+                moves(State.MEMBER, new Incarnation("takeover", List.of(), null, 0), VACANT, "old", true), "left out");
         assertFalse(moves(State.REMOVED, OWN, VACANT.joined("new"), "old", true), "replaced");
         assertFalse(moves(State.REMOVED, OWN, new Member("n2", "", "n3:1", "n3:2"), "old", true), "moved");
     }
@@ -76,8 +78,12 @@ class RemovedDirectoryTest {
                 new Membership(9, List.of(listed), List.of(removed)),
                 Level.NEWEST,
                 isConfirmed,
-                1);
+                1,
+                "",
+                false,
+                false,
+                false);
         return RemovedDirectory.isAddedAgain(
-                new NodeIdentity("n2", "c", "old", NodeIdentity.EMPTY, state, OWN), RAFT, other);
+                new NodeIdentity("n2", "c", "old", NodeIdentity.EMPTY, state, OWN, Fence.NONE, null), RAFT, other);
     }
 }

@@ -16,6 +16,7 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.storage.DiskHealth;
+import io.trivet.server.raft.storage.InodeMonitor;
 import io.trivet.server.raft.storage.PlayedDisk;
 import io.trivet.server.raft.storage.PlayedLog;
 import io.trivet.server.raft.storage.StorageSpace;
@@ -66,7 +67,7 @@ class SnapshotScheduleTest {
         snapshots = new Snapshots(clock, store, "test", new DiskHealth(clock), new Metrics());
         disk.totalBytes = 10L << 30;
         disk.freeBytes = 5L << 30;
-        space = new StorageSpace(clock, config.limits(), store, folder, disk);
+        space = new StorageSpace(clock, config.limits(), store, folder, disk, new InodeMonitor(clock, disk));
         schedule = new SnapshotSchedule(clock, taken::add, store, snapshots, log, space, config.raft());
         apply(5);
         snapshots.save(new SnapshotFolder(folder.resolve("first")), status -> assertTrue(status.isOk()));
@@ -242,7 +243,7 @@ class SnapshotScheduleTest {
     }
 
     private void update(Role role, long appliedIndex) {
-        update(new MemberStatus(role, 1, "node1", appliedIndex, appliedIndex, 0, "test", 1, 1, ""));
+        update(Statuses.of(role, 1, "node1", appliedIndex, appliedIndex, 0, "test", 1, 1, ""));
     }
 
     private void update(MemberStatus status) {

@@ -128,7 +128,7 @@ class ClusterProbeTest {
     }
 
     private static MemberStatus status(Role role, long term, String leader, long applied, long committed) {
-        return new MemberStatus(role, term, leader, applied, committed, 0, "test", 2, 1, "");
+        return Statuses.of(role, term, leader, applied, committed, 0, "test", 2, 1, "");
     }
 
     private static Member member(String id) {

@@ -8,6 +8,7 @@ import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
@@ -19,7 +20,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClusterSpaceTest implements OwnCondition {
-    private final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
+    private final Leadership leadership = new Leadership(
+            SystemScheduler.INSTANCE,
+            "n1",
+            peer -> null,
+            new LeaderConnection(SystemScheduler.INSTANCE),
+            ignored -> {});
     private String own = "";
     private MemberStatus other = status("");
     private final ClusterSpace space = new ClusterSpace("n1", this, leadership);
@@ -148,6 +154,6 @@ class ClusterSpaceTest implements OwnCondition {
     }
 
     private static MemberStatus status(String shortage) {
-        return new MemberStatus(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, shortage);
+        return Statuses.of(Role.FOLLOWER, 1, "n1", 1, 1, 0, "test", 2, 2, shortage);
     }
 }

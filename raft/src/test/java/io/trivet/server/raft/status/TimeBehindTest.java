@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Statuses;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** Node a leads, and measures member b. */
 class TimeBehindTest {
     private final ManualScheduler clock = new ManualScheduler();
-    private final Leadership leadership = new Leadership(clock, "a", peer -> null);
+    private final Leadership leadership =
+            new Leadership(clock, "a", peer -> null, new LeaderConnection(clock), ignored -> {});
     private long committed = 100;
     private boolean knowsLeader = true;
     private final TimeBehind behind =

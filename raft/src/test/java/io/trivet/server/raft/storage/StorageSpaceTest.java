@@ -210,7 +210,7 @@ class StorageSpaceTest {
     private StorageSpace space(long diskBytes, String... overrides) throws Exception {
         Limits limits = ConfigLoader.load(null, List.of(overrides)).limits();
         disk.totalBytes = diskBytes;
-        return new StorageSpace(clock, limits, store, folder, disk);
+        return new StorageSpace(clock, limits, store, folder, disk, new InodeMonitor(clock, disk));
     }
 
     private void look(StorageSpace space, long freeMib) {

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.directory.NodeIdentity.State;
+import io.trivet.server.raft.belonging.PresenceReport;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.TestMembers;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SurvivorPollTest {
-    private static final Incarnation OWN = new Incarnation("own", List.of());
+    private static final Incarnation OWN = new Incarnation("own", List.of(), null, 0);
 
     /** The port of the silent one is open, as that of a frozen process is. */
     @Test
@@ -33,15 +35,16 @@ class SurvivorPollTest {
         try (ServerSocket frozen = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
             Member silent = member("silent", frozen.getLocalPort());
             Member restarting = member("restarting", FreePorts.one());
-            NodeIdentity identity =
-                    new NodeIdentity("restarting", "c", "of restarting", NodeIdentity.EMPTY, State.MEMBER, OWN);
+            NodeIdentity identity = new NodeIdentity(
+                    "restarting", "c", "of restarting", NodeIdentity.EMPTY, State.MEMBER, OWN, Fence.NONE, null);
             AtomicInteger asked = new AtomicInteger();
             TakeoverCalls.Transport transport = (to, kind, body, deadline) -> {
                 if (to.port() == frozen.getLocalPort()) {
                     return deadline.bound(new CompletableFuture<>(), () -> new IllegalStateException("timed out"));
                 }
                 return kind == Kind.PRESENCE && asked.incrementAndGet() > 1
-                        ? CompletableFuture.completedFuture(PeerResponse.ok(Takeovers.presenceAtStart(identity)))
+                        ? CompletableFuture.completedFuture(
+                                PeerResponse.ok(new PresenceReport(identity, false, List.of()).encode()))
                         : CompletableFuture.failedFuture(new IOException("refused"));
             };
             TakeoverCalls calls = new TakeoverCalls(

@@ -29,7 +29,7 @@ class TakeoverPlanTest {
     private static final Instant NOW = Instant.parse("2026-12-20T03:04:21Z");
     private static final Set<String> SITE_A = Set.of("a1", "a2", "a3");
 
-    private Incarnation own = new Incarnation("old", List.of());
+    private Incarnation own = new Incarnation("old", List.of(), null, 0);
     private List<String> members = List.of("a1", "a2", "a3", "b1", "b2", "b3");
     private final List<Report> reports = new ArrayList<>();
     private List<String> starting = List.of();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -19,7 +20,12 @@ import org.junit.jupiter.api.Test;
 
 /** Who counts the cluster's time, by made-up monotonic clocks. */
 class ClusterClockTest {
-    private final Leadership leadership = new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null);
+    private final Leadership leadership = new Leadership(
+            SystemScheduler.INSTANCE,
+            "n1",
+            peer -> null,
+            new LeaderConnection(SystemScheduler.INSTANCE),
+            ignored -> {});
     private ClusterTime applied = new ClusterTime(5_000, 1, List.of(), 0);
     private long nanos = -7;
 

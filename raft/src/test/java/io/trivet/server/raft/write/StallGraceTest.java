@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Entry;
@@ -45,7 +46,14 @@ class StallGraceTest {
     void open(@TempDir Path folder) {
         store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         clock = new ClusterClock(
-                store::time, new Leadership(SystemScheduler.INSTANCE, "n1", peer -> null), () -> nanos);
+                store::time,
+                new Leadership(
+                        SystemScheduler.INSTANCE,
+                        "n1",
+                        peer -> null,
+                        new LeaderConnection(SystemScheduler.INSTANCE),
+                        ignored -> {}),
+                () -> nanos);
         commit(new Command.RaiseLevel(Level.STALL_GRACE - 1));
         pass(60_000);
         commit(new Command.GrantLease(2, 600_000, "600s"));

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -32,7 +33,7 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     public final ManualScheduler clock = new ManualScheduler();
     public final List<Sent> sent = new ArrayList<>();
     public final WriteQueue queue;
-    final Leadership leadership = new Leadership(clock, "n1", peer -> null);
+    final Leadership leadership = new Leadership(clock, "n1", peer -> null, new LeaderConnection(clock), ignored -> {});
     final Metrics metrics = new Metrics();
     final Store store;
 

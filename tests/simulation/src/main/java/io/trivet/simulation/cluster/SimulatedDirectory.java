@@ -1,5 +1,6 @@
 package io.trivet.simulation.cluster;
 
+import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.simulation.raft.RaftFiles;
 
@@ -7,7 +8,15 @@ import io.trivet.simulation.raft.RaftFiles;
 record SimulatedDirectory(NodeIdentity identity, RaftFiles raft) {
     static SimulatedDirectory empty(int id, String instance) {
         return new SimulatedDirectory(
-                new NodeIdentity("n" + id, "simulation", instance, NodeIdentity.EMPTY, NodeIdentity.State.NEW, null),
+                new NodeIdentity(
+                        "n" + id,
+                        "simulation",
+                        instance,
+                        NodeIdentity.EMPTY,
+                        NodeIdentity.State.NEW,
+                        null,
+                        Fence.NONE,
+                        null),
                 RaftFiles.EMPTY);
     }
 

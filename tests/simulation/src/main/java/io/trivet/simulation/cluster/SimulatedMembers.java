@@ -109,7 +109,16 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
      * node does.
      */
     Introduction introduction() {
-        return new Introduction(identity, current(), store.level(), member.leader() != null, members.appliedTerm());
+        return new Introduction(
+                identity,
+                current(),
+                store.level(),
+                member.leader() != null,
+                members.appliedTerm(),
+                "",
+                false,
+                false,
+                false);
     }
 
     // The other members

@@ -13,8 +13,12 @@ import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.level.LevelGate;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Integrity;
+import io.trivet.server.raft.peer.LeaderConnection;
+import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.QueueMetrics;
@@ -91,7 +95,8 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
         this.store = store;
         this.highestLevel = highestLevel;
         this.leads = leads;
-        this.leadership = new Leadership(scheduler, "n" + member.id(), peer -> null);
+        this.leadership = new Leadership(
+                scheduler, "n" + member.id(), peer -> null, new LeaderConnection(scheduler), ignored -> {});
         this.clock = new ClusterClock(store::time, leadership, scheduler::nanoTime);
         this.timer = scheduler.timer("raft-timer");
         this.sender = new SimulatedSender(scheduler, network, member, logs, store, clock, wallMillis);
@@ -162,7 +167,26 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private CompletableFuture<ClusterStatus> members() {
         int understood = Math.max(store.level(), highestLevel.getAsInt());
         Address address = new Address("member", 1);
-        MemberStatus status = new MemberStatus(Role.FOLLOWER, 0, null, 0, 0, 0, "", understood, store.level(), "");
+        MemberStatus status = new MemberStatus(
+                Role.FOLLOWER,
+                0,
+                null,
+                0,
+                0,
+                0,
+                "",
+                understood,
+                store.level(),
+                "",
+                LoadingProgress.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                new Integrity(Integrity.Check.NONE, false, null),
+                MemberStatus.Candidacy.DEFAULT,
+                false,
+                MemberStatus.UNKNOWN_SPACE,
+                RootToken.UNKNOWN);
         MemberView all = new MemberView(new NodeConfig.Member("all", address, address), false, status, 0);
         return CompletableFuture.supplyAsync(() -> new ClusterStatus(null, 0, 0, store.level(), List.of(all)), timer);
     }
