@@ -111,7 +111,6 @@ class TakeoverCommandTest {
     @CsvSource({
         "409, lost_differs, it says lost_differs",
         "403, forbidden, it says forbidden",
-        "404, no_such_route, runs Trivet 0.4.0 or older",
         "503, no_leader, use the root token"
     })
     void when_theNodeRefuses_then_itIsOneSentence(int status, String code, String says) {

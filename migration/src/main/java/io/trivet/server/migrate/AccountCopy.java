@@ -4,7 +4,6 @@ import io.trivet.etcd.MigrationStatus;
 import io.trivet.etcd.SnapshotResponse;
 import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.etcdfile.AccountWarnings;
-import io.trivet.server.etcdfile.EtcdAccounts;
 import io.trivet.server.etcdfile.EtcdFile;
 import io.trivet.server.etcdfile.EtcdFileException;
 import io.trivet.server.migrate.CallException.Kind;
@@ -76,7 +75,7 @@ final class AccountCopy {
             throw refused(lockedOut.get(0));
         }
         waitingTokens = cluster.getWaitingTokens();
-        return EtcdAccounts.effective(accounts); // 0.6.0 would widen the empty permissions
+        return accounts;
     }
 
     private static CallException refused(String why) {
@@ -98,9 +97,6 @@ final class AccountCopy {
                     part != null;
                     part = snapshot.next(SNAPSHOT_READ_TIMEOUT)) {
                 part.getBlob().writeTo(out);
-            }
-            if (!snapshot.hasEnded()) {
-                throw snapshot.lost("its snapshot does not go on");
             }
             EtcdFile read = new EtcdFile(file);
             read.verify(bytes -> {});

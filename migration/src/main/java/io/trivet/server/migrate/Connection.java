@@ -59,20 +59,17 @@ final class Connection implements AutoCloseable {
     final class Responses<R> implements AutoCloseable {
         private final BlockingClientCall<Message, R> call;
         private final URI node = node();
-        private boolean hasEnded;
 
         private Responses(BlockingClientCall<Message, R> call) {
             this.call = call;
         }
 
-        /** Returns the next response, or null after the timeout or at the end of the stream. */
+        /** Returns the next response, or null at the end of the stream. Fails after the timeout. */
         @Nullable R next(Duration wait) throws CallException, InterruptedException {
             try {
-                R response = call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
-                hasEnded = response == null;
-                return response;
+                return call.read(wait.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                return null;
+                throw lost("no response in time");
             } catch (StatusException e) {
                 CallException failure = peer.explain(e.getStatus(), node, true);
                 throw failure.kind() == Kind.UNAVAILABLE ? lost(String.valueOf(failure.getMessage())) : failure;
@@ -93,10 +90,6 @@ final class Connection implements AutoCloseable {
             } catch (StatusException e) {
                 throw peer.explain(e.getStatus(), node, true);
             }
-        }
-
-        boolean hasEnded() {
-            return hasEnded;
         }
 
         /** Moves the connection away from this stream's node, and returns the failure to throw. */

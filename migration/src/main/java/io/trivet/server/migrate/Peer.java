@@ -63,8 +63,8 @@ public record Peer(
         if (kind == Kind.UNAVAILABLE) {
             return new CallException(kind, reason(status, text, node, hasResponded));
         } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return CallException.refused(node
-                    + (name.equals(ETCD) ? " does not speak etcd's API v3" : " is no node of Trivet 0.6 or later"));
+            return CallException.refused(
+                    node + (name.equals(ETCD) ? " does not speak etcd's API v3" : " is no node of Trivet"));
         }
         return new CallException(kind, name + " refuses: " + text);
     }

@@ -129,7 +129,6 @@ final class TakeoverCalls {
     private String reason(TrivetException failure) {
         return switch (failure.code()) {
             case "" -> ClientFailure.sentence(failure);
-            case "no_such_route" -> node + " runs Trivet 0.4.0 or older; upgrade the members that are left first";
             case "no_leader" ->
                 node + " does not know this token, and has no leader to ask; use the root token, or a token with"
                         + " operate that this node knows";
