@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.cli.Main;
+import io.trivet.server.cli.process.LocaleCharset;
 import io.trivet.server.cli.process.StandardOutput;
 import io.trivet.server.cli.records.Terminal;
 import java.io.BufferedOutputStream;
@@ -113,7 +114,8 @@ class RecordCommandTest {
         });
         InputStream in =
                 new ByteArrayInputStream("{\"key\":\"pipe/b\",\"value\":\"1\"}\n".getBytes(StandardCharsets.UTF_8));
-        Terminal terminal = new Terminal(in, isBuffered ? new BufferedOutputStream(out) : out, false);
+        Terminal terminal =
+                new Terminal(in, isBuffered ? new BufferedOutputStream(out) : out, false, LocaleCharset.UTF_8);
         StringWriter err = new StringWriter();
         int code = Main.run(
                 terminal,

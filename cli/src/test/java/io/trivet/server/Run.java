@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.trivet.server.cli.Main;
+import io.trivet.server.cli.process.LocaleCharset;
 import io.trivet.server.cli.records.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -23,7 +24,8 @@ public record Run(int code, String out, String err) {
     static Run trivet(InputStream in, ByteArrayOutputStream out, boolean isInteractive, String... arguments) {
         StringWriter err = new StringWriter();
         PrintWriter text = new PrintWriter(out, false, StandardCharsets.UTF_8);
-        int code = Main.run(new Terminal(in, out, isInteractive), text, new PrintWriter(err), arguments);
+        int code = Main.run(
+                new Terminal(in, out, isInteractive, LocaleCharset.UTF_8), text, new PrintWriter(err), arguments);
         return new Run(code, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 

@@ -59,7 +59,8 @@ final class TrainingCommand implements Callable<Integer> {
         Main.logOnlyWarnings();
         NodeProperties.set();
         Path directory = Files.createTempDirectory("trivet-training");
-        Host host = new Host(new FatalExit(), Supervisor.NONE, new LogbackLevels(SystemScheduler.INSTANCE), 1);
+        FatalExit exit = new FatalExit(() -> {}, why -> {}); // no log queue to drain, and no supervisor
+        Host host = new Host(exit, Supervisor.NONE, new LogbackLevels(SystemScheduler.INSTANCE), 1);
         try (Ports ports = new Ports();
                 EmbeddedCluster cluster = new EmbeddedCluster("training", directory::resolve, ports, host)) {
             Certificates certificates = new Certificates(directory);

@@ -2,6 +2,7 @@ package io.trivet.server.migrate;
 
 import io.trivet.etcd.Event;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.migrate.CallException.Kind;
 import io.trivet.server.text.Text;
 import java.time.Duration;
@@ -38,9 +39,7 @@ final class Watch implements AutoCloseable {
         this.responses = responses;
         this.first = firstRevision;
         this.received = firstRevision - 1;
-        Thread reader = new Thread(this::read, "etcd-watch");
-        reader.setDaemon(true);
-        reader.start();
+        Threads.named("etcd-watch").newThread(this::read).start();
     }
 
     /** Drops the revisions before this one. Returns false if getting this one requires a new watch. */

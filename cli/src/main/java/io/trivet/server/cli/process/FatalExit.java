@@ -1,6 +1,7 @@
 package io.trivet.server.cli.process;
 
 import io.trivet.server.Node;
+import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FatalExit implements FatalErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger("io.trivet.server.FatalExit");
-    private static final long RESPONSE_GRACE_MILLIS = 500;
+    private static final Duration RESPONSE_GRACE = Duration.ofMillis(500);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
     private static final int OUT_OF_MEMORY = 3;
 
@@ -34,11 +35,6 @@ public final class FatalExit implements FatalErrorHandler {
 
     private final Runnable drainLog;
     private final Consumer<String> exits;
-
-    /** Creates one for a process that logs synchronously, and so has no log queue to drain. */
-    public FatalExit() {
-        this(() -> {}, why -> {});
-    }
 
     /**
      * @param drainLog waits until the last log lines are written
@@ -56,9 +52,7 @@ public final class FatalExit implements FatalErrorHandler {
         }
         int code = code(cause).code();
         say(code, message, cause instanceof StoreException || cause instanceof Refusal ? null : cause);
-        Thread halter = new Thread(() -> haltAfterGrace(code), "trivet-end");
-        halter.setDaemon(true);
-        halter.start();
+        new TimerThread("trivet-end").after(RESPONSE_GRACE.toNanos(), () -> halt(code));
     }
 
     /**
@@ -149,15 +143,6 @@ public final class FatalExit implements FatalErrorHandler {
     private void say(int code, String message, @Nullable Throwable cause) {
         LOG.error("the node ends with exit code {}: {}", code, message, cause);
         exits.accept(message);
-    }
-
-    private void haltAfterGrace(int code) {
-        try {
-            Thread.sleep(RESPONSE_GRACE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        halt(code);
     }
 
     private void halt(int code) {

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.process;
 
+import io.trivet.server.concurrent.TimerThread;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -20,21 +21,12 @@ public final class ShutdownWatchdog {
      * @param halt halts the process
      */
     public static void after(Duration timeout, int exitCode, IntConsumer halt) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        Thread.sleep(timeout.toMillis());
-                    } catch (InterruptedException e) {
-                        return;
-                    }
-                    LOG.warn(
-                            "the stop took longer than {} ms and is cut short; the node ends with exit code {}",
-                            timeout.toMillis(),
-                            exitCode);
-                    halt.accept(exitCode);
-                },
-                "trivet-last-resort");
-        thread.setDaemon(true);
-        thread.start();
+        new TimerThread("trivet-last-resort").after(timeout.toNanos(), () -> {
+            LOG.warn(
+                    "the stop took longer than {} ms and is cut short; the node ends with exit code {}",
+                    timeout.toMillis(),
+                    exitCode);
+            halt.accept(exitCode);
+        });
     }
 }

@@ -22,11 +22,6 @@ import java.nio.charset.StandardCharsets;
 public record Terminal(InputStream in, OutputStream out, boolean isInteractive, LocaleCharset locale) {
     private static final int MAX_WIDTH = 100;
 
-    /** Streams whose text is in UTF-8. */
-    public Terminal(InputStream in, OutputStream out, boolean isInteractive) {
-        this(in, out, isInteractive, LocaleCharset.UTF_8);
-    }
-
     /**
      * The streams of this process. {@code bin/trivet} reports whether there is a terminal, because Java cannot detect
      * that for a single stream.

@@ -85,7 +85,7 @@ class FatalExitTest {
         private Starting() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            FatalExit end = new FatalExit();
+            FatalExit end = new FatalExit(() -> {}, why -> {});
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end.stop(null)));
             System.out.println("runs");
             new CountDownLatch(1).await();
