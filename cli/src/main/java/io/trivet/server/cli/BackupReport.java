@@ -1,11 +1,10 @@
 package io.trivet.server.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.backup.EtcdBackup;
 import io.trivet.server.backup.Restorable;
@@ -15,8 +14,8 @@ import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
+import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -35,9 +34,10 @@ record BackupReport(
             .build()
             .writerWithDefaultPrettyPrinter();
 
-    void print(PrintWriter out, boolean json) {
+    void print(PrintWriter out, boolean json) throws IOException {
         if (json) {
-            out.println(text(described instanceof TrivetBackup own ? json(own.file()) : json((EtcdBackup) described)));
+            out.println(JSON.writeValueAsString(
+                    described instanceof TrivetBackup own ? json(own.file()) : json((EtcdBackup) described)));
         } else if (described instanceof TrivetBackup own) {
             print(out, own.file());
         } else {
@@ -79,8 +79,8 @@ record BackupReport(
     }
 
     private ObjectNode json(EtcdBackup backup) {
-        ObjectNode node = new ObjectMapper()
-                .createObjectNode()
+        ObjectNode node = JsonNodeFactory.instance
+                .objectNode()
                 .put("file", file.toString())
                 .put("bytes", backup.bytes())
                 .put("sha256", backup.digest())
@@ -121,22 +121,14 @@ record BackupReport(
         }
     }
 
-    private static String text(ObjectNode json) {
-        try {
-            return JSON.writeValueAsString(json);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private static void line(PrintWriter out, String name, Object value) {
         out.printf(Locale.ROOT, "%-20s %s%n", name, value);
     }
 
     private ObjectNode json(BackupFile backup) {
         CheckpointManifest manifest = backup.manifest();
-        ObjectNode node = new ObjectMapper()
-                .createObjectNode()
+        ObjectNode node = JsonNodeFactory.instance
+                .objectNode()
                 .put("file", file.toString())
                 .put("bytes", backup.bytes())
                 .put("sha256", backup.digest())

@@ -2,7 +2,9 @@ package io.trivet.server.cli;
 
 import io.trivet.server.cli.options.ToolCommand;
 import java.util.List;
+import java.util.Locale;
 import picocli.AutoComplete;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -38,11 +40,11 @@ final class CompletionCommand extends ToolCommand {
      * completion.
      */
     private void printZshFunctions(CommandSpec command) {
-        List<CommandSpec> subcommands = CommandModel.subcommands(command);
+        List<CommandSpec> subcommands = subcommands(command);
         print(function(command) + "() {");
         print("  local context state state_descr line; typeset -A opt_args");
         print("  _arguments -S \\");
-        for (OptionSpec option : CommandModel.options(command)) {
+        for (OptionSpec option : command.options()) {
             String description = String.join(" ", option.description()).replaceAll("[\\[\\]\\\\]", "\\\\$0");
             String value = ":" + option.paramLabel().replace(":", "\\:") + ":_files";
             for (String name : option.names()) {
@@ -56,11 +58,27 @@ final class CompletionCommand extends ToolCommand {
         }
         print("    '1:command:->command' '*::argument:->argument' && return");
         print("  local -a choices=(");
-        subcommands.forEach(each -> print("    " + quote(each.name() + ":" + CommandModel.summary(each))));
+        subcommands.forEach(each -> print("    " + quote(each.name() + ":" + summary(each))));
         print("  )\n  case $state:$words[1] in\n    command:*) _describe command choices ;;");
         subcommands.forEach(each -> print("    argument:" + each.name() + ") " + function(each) + " ;;"));
         print("  esac\n}\n");
         subcommands.forEach(this::printZshFunctions);
+    }
+
+    static List<CommandSpec> subcommands(CommandSpec command) {
+        return command.subcommands().values().stream()
+                .distinct()
+                .map(CommandLine::getCommandSpec)
+                .filter(subcommand -> !subcommand.usageMessage().hidden())
+                .toList();
+    }
+
+    /** The first sentence of the description, without its period. */
+    private static String summary(CommandSpec command) {
+        String format = String.join(" ", command.usageMessage().description()); // as picocli treats it
+        return String.format(Locale.ROOT, format, new Object[0])
+                .replace('\n', ' ')
+                .split("\\.( |$)", 2)[0];
     }
 
     private static String function(CommandSpec command) {

@@ -17,12 +17,16 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -60,24 +64,37 @@ final class DebugCommand extends ClusterCommand {
     @Override
     protected void run() throws ConfigException {
         List<URI> nodes = endpoints.all();
-        try (DebugArchive archive = new DebugArchive(file)) {
-            archive.add("about.txt", DebugCommand::about);
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+            add(zip, "about.txt", DebugCommand::about);
             for (URI node : nodes) {
                 for (String path : PATHS) {
-                    archive.add(node.getAuthority().replace(':', '_') + path + ".txt", () -> ask(node, path));
+                    add(zip, node.getAuthority().replace(':', '_') + path + ".txt", () -> ask(node, path));
                 }
             }
             Path config = endpoints.config();
             if (config != null) {
-                archive.add("configuration.txt", () -> configuration(config));
-                archive.add("files.txt", () -> files(ConfigLoader.load(config, List.of())));
-                archive.add("threads.txt", () -> threads(ConfigLoader.load(config, List.of())));
+                add(zip, "configuration.txt", () -> configuration(config));
+                add(zip, "files.txt", () -> files(ConfigLoader.load(config, List.of())));
+                add(zip, "threads.txt", () -> threads(ConfigLoader.load(config, List.of())));
             }
-            archive.add("log.txt", this::log);
+            add(zip, "log.txt", this::log);
         } catch (IOException e) {
             throw misuse("cannot write " + file + ": " + Disk.reason(e));
         }
         print("wrote " + file);
+    }
+
+    /** Adds an entry. One that cannot be produced contains the reason instead. */
+    private static void add(ZipOutputStream zip, String name, Callable<byte[]> content) throws IOException {
+        byte[] bytes;
+        try {
+            bytes = content.call();
+        } catch (Exception e) { // the other entries are useful without this one
+            String why = e instanceof IOException io ? Disk.reason(io) : e.toString();
+            bytes = bytes("not available: " + why + "\n");
+        }
+        zip.putNextEntry(new ZipEntry(name));
+        zip.write(bytes);
     }
 
     private static byte[] about() {

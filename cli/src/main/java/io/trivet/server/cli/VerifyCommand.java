@@ -4,6 +4,7 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.Verification;
 import io.trivet.server.cli.options.ProgressLine;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,10 +24,10 @@ final class VerifyCommand extends ReportCommand {
     private @Nullable Path temporary;
 
     @Override
-    protected void run() throws BackupException {
+    protected void run() throws BackupException, IOException {
         Main.logOnlyWarnings();
         Verification result;
-        try (BackupInput input = BackupInput.open(file(), temporary, System.in);
+        try (BackupInput input = BackupInput.open(file, temporary, System.in);
                 ProgressLine progress = new ProgressLine(err())) {
             result = Verification.run(input.file(), input.temporary(), progress);
         }

@@ -29,7 +29,7 @@ class CommandTableTest {
 
     /** Returns names such as {@code trivet-member-add}, without those of groups, such as {@code trivet-member}. */
     private static Stream<String> commands(CommandSpec command) {
-        List<CommandSpec> subcommands = CommandModel.subcommands(command);
+        List<CommandSpec> subcommands = CompletionCommand.subcommands(command);
         return subcommands.isEmpty()
                 ? Stream.of(command.qualifiedName("-"))
                 : subcommands.stream().flatMap(CommandTableTest::commands);

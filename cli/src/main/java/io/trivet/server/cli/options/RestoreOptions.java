@@ -61,11 +61,6 @@ public final class RestoreOptions {
     public static void report(NodeConfig nodeConfig, Restore.Result result, PrintWriter out, PrintWriter err) {
         result.warnings().forEach(warning -> err.println("warning: " + warning));
         err.flush();
-        print(nodeConfig, result, out);
-        out.flush();
-    }
-
-    private static void print(NodeConfig nodeConfig, Restore.Result result, PrintWriter out) {
         if (result.movedAside() != null) {
             out.printf(Locale.ROOT, "the data directory that was there is now %s%n", result.movedAside());
         }
@@ -96,5 +91,6 @@ public final class RestoreOptions {
                     "its tokens work again, %d of them, also those that were revoked or changed since%n",
                     result.tokens());
         }
+        out.flush();
     }
 }

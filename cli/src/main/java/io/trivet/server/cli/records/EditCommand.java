@@ -6,8 +6,11 @@ import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,8 @@ import picocli.CommandLine.Parameters;
             "Exits with 1 and writes nothing if another client has changed the key meanwhile, or if the editor fails."
         })
 final class EditCommand extends RecordCommand {
+    private static final int MAX_FILE_NAME = 100;
+
     @Parameters(paramLabel = "KEY", description = "such as config/db.yaml; a missing key is created")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
@@ -49,11 +54,11 @@ final class EditCommand extends RecordCommand {
                     + " @FILE");
             return ExitCode.NEGATIVE;
         }
-        EditedFile draft = EditedFile.of(key, before);
+        Path draft = createDraft(before);
         boolean isDone = false;
         try {
-            int code = runEditor(draft.file());
-            byte[] after = withoutNewLineOfEditor(draft.read(), before);
+            int code = runEditor(draft);
+            byte[] after = withoutNewLineOfEditor(Files.readAllBytes(draft), before);
             isDone = Arrays.equals(before, after);
             if (code != 0) {
                 warn("nothing is written: the editor has exited with " + code);
@@ -69,11 +74,29 @@ final class EditCommand extends RecordCommand {
             return isDone ? ExitCode.OK : ExitCode.NEGATIVE;
         } finally {
             if (isDone) {
-                draft.delete();
+                Disk.deleteTree(Disk.parent(draft));
             } else {
-                warn("your text is in " + draft.file());
+                warn("your text is in " + draft);
             }
         }
+    }
+
+    /** The file has its own directory, where editors leave their backup copies, and no other user can read it. */
+    private Path createDraft(byte[] value) throws IOException {
+        String temporary = System.getenv("TMPDIR");
+        Path parent =
+                Path.of(temporary == null || temporary.isBlank() ? System.getProperty("java.io.tmpdir") : temporary);
+        Path directory = Files.createTempDirectory(parent, "trivet-").toAbsolutePath(); // with rwx------
+        Path file = directory.resolve(fileName());
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        return Files.write(file, value);
+    }
+
+    /** A name that ends like the key, so that editors recognize the format. */
+    private String fileName() {
+        String name = key.substring(key.lastIndexOf('/') + 1).replaceAll("[^A-Za-z0-9._-]", "_");
+        String end = name.substring(Math.max(0, name.length() - MAX_FILE_NAME));
+        return end.matches("\\.*") ? "value" : end;
     }
 
     private int runEditor(Path file) throws IOException, InterruptedException {
