@@ -1,7 +1,6 @@
 package io.trivet.server.archive;
 
 import io.trivet.server.archive.bucket.Bucket;
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.IOBiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,19 +72,13 @@ public record ObjectName(TimelineId timeline, long after, Point end, String rand
         }
     }
 
-    /** Receives the objects of an archive. */
-    @FunctionalInterface
-    public interface Receiver {
-        void accept(ObjectName name, Bucket.Item item) throws IOException;
-    }
-
     /** Returns a listing callback that parses the names and skips foreign objects. */
-    public static Bucket.Listing listing(Receiver receiver) {
+    public static Bucket.Listing listing(IOBiConsumer<ObjectName, Bucket.Item> receiver) {
         return listing(receiver, fork -> {});
     }
 
     /** Returns a listing callback that parses the names of objects and forks, and skips foreign objects. */
-    public static Bucket.Listing listing(Receiver receiver, Consumer<Fork> forks) {
+    public static Bucket.Listing listing(IOBiConsumer<ObjectName, Bucket.Item> receiver, Consumer<Fork> forks) {
         return item -> {
             ObjectName name = parse(item.name());
             if (name != null) {

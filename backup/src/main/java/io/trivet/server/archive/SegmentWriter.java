@@ -3,7 +3,6 @@ package io.trivet.server.archive;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Entry;
 import java.io.BufferedOutputStream;
-import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,7 +12,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
 /** Writes a {@link ArchiveSegment} incrementally. Not thread-safe. */
-public final class SegmentWriter implements Closeable {
+public final class SegmentWriter {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final MessageDigest digest = Sha256.digest();
@@ -45,12 +44,6 @@ public final class SegmentWriter implements Closeable {
         out.writeUTF(name.plain());
         out.flush();
         out.write(digest.digest());
-        out.close();
-    }
-
-    /** Closes the target. Without a prior {@link #finish}, the target holds no valid segment. */
-    @Override
-    public void close() throws IOException {
         out.close();
     }
 }

@@ -48,11 +48,10 @@ class FormatTest {
 
     private static byte[] segment() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (SegmentWriter writer = new SegmentWriter(bytes, point(4).stamp())) {
-            writer.add(entry(5));
-            writer.add(entry(7));
-            writer.finish(ObjectName.parse(SEGMENT));
-        }
+        SegmentWriter writer = new SegmentWriter(bytes, point(4).stamp());
+        writer.add(entry(5));
+        writer.add(entry(7));
+        writer.finish(ObjectName.parse(SEGMENT));
         return bytes.toByteArray();
     }
 

@@ -4,15 +4,11 @@ import io.trivet.server.archive.bucket.BucketException.Kind;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * A range of a file to upload. It is read again for each digest and attempt, so it is never in memory.
@@ -43,13 +39,7 @@ record FilePart(RandomAccessFile file, long start, long length) {
 
     /** The value for {@code Content-MD5}, which every store checks, and Object Lock requires. */
     String md5() throws IOException {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("MD5");
-            stream(() -> {}).transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-            return Base64.getEncoder().encodeToString(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has MD5", e);
-        }
+        return Md5Utils.md5AsBase64(stream(() -> {}));
     }
 
     /** Returns a stream over this range, which reports each read. It need not be closed. */

@@ -1,5 +1,7 @@
 package io.trivet.server.archive.bucket;
 
+import static org.apache.commons.lang3.exception.ExceptionUtils.throwableOfType;
+
 import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.server.tls.TlsProblem;
 import java.io.IOException;
@@ -13,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import javax.xml.stream.XMLStreamException;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -107,7 +108,7 @@ final class S3Failures {
             String text = e instanceof AwsServiceException response ? status(response) : text(e);
             Kind kind = isRefusal(e) ? Kind.REFUSED : Kind.UNAVAILABLE;
             throw new UncheckedIOException(Objects.requireNonNullElse(
-                    cause(e, BucketException.class),
+                    throwableOfType(e, BucketException.class),
                     new BucketException(
                             kind,
                             "cannot get credentials from " + credentials.name() + proxies.via() + quote(text),
@@ -125,7 +126,7 @@ final class S3Failures {
     }
 
     BucketException of(Action action, String name, Exception failure) {
-        BucketException described = cause(failure, BucketException.class);
+        BucketException described = throwableOfType(failure, BucketException.class);
         if (isStopped()) {
             return sentence(action, name, new Cause(Kind.UNAVAILABLE, "it was interrupted"));
         } else if (described != null) {
@@ -189,14 +190,15 @@ final class S3Failures {
     }
 
     private Cause ofConnection(Action action, Exception failure) {
-        SSLException tls = cause(failure, SSLException.class);
+        SSLException tls = throwableOfType(failure, SSLException.class);
         String problem = tls == null ? "" : TlsProblem.of(tls);
-        if (tls != null && cause(failure, CertificateException.class) != null) {
+        if (tls != null && throwableOfType(failure, CertificateException.class) != null) {
             return refused(server() + " is not trusted: " + problem
                     + (problem.equals(TlsProblem.UNKNOWN_CA) ? "; give that CA with --s3-ca" : ""));
         } else if (problem.equals(TlsProblem.NO_TLS)) {
             return refused(server() + " does not speak TLS; if that is intended, begin the endpoint with http://");
-        } else if (cause(failure, XMLStreamException.class) != null && cause(failure, IOException.class) == null) {
+        } else if (throwableOfType(failure, XMLStreamException.class) != null
+                && throwableOfType(failure, IOException.class) == null) {
             return notS3(Kind.REFUSED, "");
         }
         // A proxy may close the connection before its 413 is read.
@@ -236,11 +238,11 @@ final class S3Failures {
 
     /** Whether a connection was established and then closed without a response. */
     static boolean isConnectionDropped(Exception failure) {
-        return cause(failure, IOException.class) != null
-                && cause(failure, BucketException.class) == null
-                && cause(failure, ConnectException.class) == null
-                && cause(failure, UnknownHostException.class) == null
-                && cause(failure, InterruptedIOException.class) == null;
+        return throwableOfType(failure, IOException.class) != null
+                && throwableOfType(failure, BucketException.class) == null
+                && throwableOfType(failure, ConnectException.class) == null
+                && throwableOfType(failure, UnknownHostException.class) == null
+                && throwableOfType(failure, InterruptedIOException.class) == null;
     }
 
     /** The server's error text, or else the message of the innermost cause that has one. It may contain secrets. */
@@ -271,14 +273,5 @@ final class S3Failures {
         return details == null || details.sdkHttpResponse() == null
                 ? ""
                 : details.sdkHttpResponse().firstMatchingHeader(name).orElse("");
-    }
-
-    private static <T extends Throwable> @Nullable T cause(Throwable failure, Class<T> type) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (type.isInstance(cause)) {
-                return type.cast(cause);
-            }
-        }
-        return null;
     }
 }

@@ -4,6 +4,7 @@ import io.trivet.server.archive.bucket.BucketException.Kind;
 import io.trivet.server.archive.bucket.S3Failures.Action;
 import java.io.IOException;
 import java.time.Duration;
+import org.apache.commons.io.function.IOSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,22 +25,17 @@ final class S3Retries {
      */
     private volatile boolean hasResponded;
 
-    @FunctionalInterface
-    interface Call<T> {
-        T run() throws IOException;
-    }
-
     S3Retries(S3Failures failures, Duration maxOutage) {
         this.failures = failures;
         this.maxOutage = maxOutage;
     }
 
-    <T> T call(Action action, String name, Call<T> call) throws BucketException {
+    <T> T call(Action action, String name, IOSupplier<T> call) throws BucketException {
         long deadline = System.nanoTime() + maxOutage.toNanos();
         for (long pauseMillis = 0; ; pauseMillis = Math.min(2 * pauseMillis + 100, MAX_PAUSE_MILLIS)) {
             try {
                 Thread.sleep(pauseMillis);
-                T result = call.run();
+                T result = call.get();
                 hasResponded = true;
                 return result;
             } catch (InterruptedException e) {

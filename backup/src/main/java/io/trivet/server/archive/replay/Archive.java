@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
+import org.apache.commons.io.function.IOFunction;
 
 /**
  * Reads and decrypts objects. It distinguishes an unusable object from a failure of the bucket or of the local disk.
@@ -28,10 +29,6 @@ import java.util.function.LongConsumer;
  */
 public final class Archive {
     private static final int BUFFER_BYTES = 256 << 10;
-
-    private interface Reader<T> {
-        T read(InputStream decrypted) throws IOException;
-    }
 
     private final Bucket bucket;
     private final Identities identities;
@@ -95,14 +92,15 @@ public final class Archive {
     }
 
     @CanIgnoreReturnValue
-    private <T> T read(ObjectName name, Reader<T> reader) throws UnusableObjectException, ArchiveException {
+    private <T> T read(ObjectName name, IOFunction<InputStream, T> reader)
+            throws UnusableObjectException, ArchiveException {
         if (name.isEncrypted() && identities.isEmpty()) {
             throw new UnusableObjectException(
                     Kind.LOCKED, name + " is encrypted; name the file with its private key in --identity");
         }
         try (InputStream stored = bucket.get(name.toString());
                 InputStream decrypted = name.isEncrypted() ? identities.decrypt(stored) : stored) {
-            return reader.read(decrypted);
+            return reader.apply(decrypted);
         } catch (AgeException e) {
             throw e.isWrongKey()
                     ? new UnusableObjectException(

@@ -33,6 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.IORunnable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -219,11 +220,7 @@ final class Replica implements AutoCloseable {
         }
     }
 
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    private void onDisk(Step step) throws ArchiveException {
+    private void onDisk(IORunnable step) throws ArchiveException {
         try {
             step.run();
         } catch (IOException | StoreException e) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.commons.io.function.IOBiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,7 +108,7 @@ final class TimelineSession {
     }
 
     /** Returns a callback that parses a listing of the timeline, and compares it with the cluster's history. */
-    Bucket.Listing listing(ObjectName.Receiver receiver) {
+    Bucket.Listing listing(IOBiConsumer<ObjectName, Bucket.Item> receiver) {
         return ObjectName.listing(
                 (name, item) -> {
                     history.listed(name.end().stamp(), clocks.nanoTime());

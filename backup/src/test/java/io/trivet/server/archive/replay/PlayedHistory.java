@@ -155,12 +155,11 @@ public final class PlayedHistory implements AutoCloseable {
     @CanIgnoreReturnValue
     public Path segment(long after, Point end, UnaryOperator<Entry> change) throws IOException {
         ObjectName name = ObjectName.ofSegment(id, after, end, !recipients.isEmpty());
-        try (SegmentWriter writer = new SegmentWriter(create(name), point(after).stamp())) {
-            for (State state : states.subMap(after, false, end.index(), true).values()) {
-                writer.add(change.apply(state.entry()));
-            }
-            writer.finish(name);
+        SegmentWriter writer = new SegmentWriter(create(name), point(after).stamp());
+        for (State state : states.subMap(after, false, end.index(), true).values()) {
+            writer.add(change.apply(state.entry()));
         }
+        writer.finish(name);
         return root.resolve(name.toString());
     }
 
