@@ -2,8 +2,13 @@ package io.trivet.server.backup;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.backup.Target.Saved;
 import io.trivet.server.text.Durations;
+import io.trivet.statemachine.checkpoint.VerifyingStream;
+import io.trivet.statemachine.command.StoreException;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,14 +43,26 @@ public record ClusterBackup(
         return fromFirstNode(attempt, () -> false);
     }
 
-    /** Writes the backup to a pipe. No other node is tried once the first bytes are written. */
-    public void writeTo(StreamTarget pipe) throws BackupException, InterruptedException {
+    /**
+     * Writes the backup to a pipe. No other node is tried once the first bytes are written. They cannot be taken back, so
+     * the program that reads the pipe must check the exit code.
+     */
+    public void writeTo(OutputStream pipe) throws BackupException, InterruptedException {
+        VerifyingStream out = new VerifyingStream(pipe);
         fromFirstNode(
                 node -> {
-                    pipe.save(node);
-                    return pipe;
+                    try {
+                        node.writeTo(out);
+                        out.verify();
+                        out.flush();
+                        return out;
+                    } catch (IOException e) {
+                        throw Kind.DISK.because("cannot write to standard output: " + e.getMessage(), e);
+                    } catch (StoreException e) {
+                        throw node.blame().because(e);
+                    }
                 },
-                pipe::hasBegun);
+                () -> !out.isEmpty());
     }
 
     /** @param isFinal whether no other node may be asked after a failure */
@@ -64,7 +81,7 @@ public record ClusterBackup(
                     return attempt.from(
                             new NodeBackup(node, client, timeout, isStale ? age -> warnOfAge(node, age) : null));
                 } catch (BackupException e) {
-                    if (e.kind() != BackupException.Kind.NODE || isFinal.getAsBoolean()) {
+                    if (e.kind() != Kind.NODE || isFinal.getAsBoolean()) {
                         throw e;
                     } else if (isBusy(e)) {
                         busy.add(node);

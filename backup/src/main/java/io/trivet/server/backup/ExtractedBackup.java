@@ -4,7 +4,6 @@ import io.trivet.server.backup.BackupException.Kind;
 import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.StoreException;
-import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.Worker;
 import io.trivet.statemachine.storage.ImmutableFiles;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -44,18 +43,9 @@ public final class ExtractedBackup implements AutoCloseable {
      */
     public static ExtractedBackup open(Path file, Path parent, Progress progress) throws BackupException {
         Restorable backup = Restorable.inspect(file, RecordLimits.HIGHEST, progress);
-        return open(backup, createTemporaryDirectory(parent), progress);
-    }
-
-    /**
-     * Extracts an inspected file to a temporary directory, which is deleted on close.
-     *
-     * @param temporary the directory; whatever an interrupted process has left there is deleted first
-     */
-    static ExtractedBackup open(Restorable backup, Path temporary, Progress progress) throws BackupException {
+        Path temporary = createTemporaryDirectory(parent);
         try {
-            recreate(temporary);
-            return extract(temporary.resolve("store"), backup, progress, file -> {}, temporary);
+            return extract(temporary.resolve("store"), backup, progress, extracted -> {}, temporary);
         } catch (BackupException | RuntimeException | Error e) {
             TemporaryFiles.delete(temporary);
             throw e;
@@ -113,15 +103,6 @@ public final class ExtractedBackup implements AutoCloseable {
             return Files.createTempDirectory(parent, ".trivet-backup-");
         } catch (IOException e) {
             throw Kind.DISK.failed("cannot make a temporary directory in " + parent, e);
-        }
-    }
-
-    private static void recreate(Path directory) throws BackupException {
-        try {
-            Disk.deleteTree(directory);
-            Disk.makeDirectories(directory);
-        } catch (IOException e) {
-            throw Kind.DISK.failed("cannot make " + directory, e);
         }
     }
 

@@ -3,14 +3,15 @@ package io.trivet.server.backup;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.backup.BackupException.Kind;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.apache.commons.io.output.ProxyOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** A backup from a running node. */
@@ -36,7 +37,14 @@ public final class NodeBackup implements Source {
 
     @Override
     public void writeTo(OutputStream out) throws IOException, BackupException {
-        Watched target = new Watched(out);
+        AtomicReference<@Nullable IOException> outputFailure = new AtomicReference<>();
+        OutputStream target = new ProxyOutputStream(out) {
+            @Override
+            protected void handleIOException(IOException e) throws IOException {
+                outputFailure.set(e); // so that it is not blamed on the node
+                throw e;
+            }
+        };
         try {
             if (stale == null) {
                 client.backup(target, idleTimeout);
@@ -44,8 +52,9 @@ public final class NodeBackup implements Source {
                 stale.accept(client.staleBackup(target, idleTimeout));
             }
         } catch (TrivetException e) {
-            if (target.failure != null) {
-                throw target.failure;
+            IOException failure = outputFailure.get();
+            if (failure != null) {
+                throw failure;
             }
             String why =
                     e.silentNodes().isEmpty() ? node + " gives no backup: " + e.detail() : ClientFailure.sentence(e);
@@ -63,24 +72,5 @@ public final class NodeBackup implements Source {
     @Override
     public String toString() {
         return node.toString();
-    }
-
-    /** Records a failure of the output stream, so that it is not blamed on the node. */
-    private static final class Watched extends FilterOutputStream {
-        private volatile @Nullable IOException failure;
-
-        Watched(OutputStream out) {
-            super(out);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            try {
-                out.write(bytes, offset, length);
-            } catch (IOException e) {
-                failure = e;
-                throw e;
-            }
-        }
     }
 }

@@ -6,7 +6,6 @@ import io.trivet.statemachine.checkpoint.BackupFile;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.Worker;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.function.LongConsumer;
+import org.apache.commons.io.output.CountingOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,7 +119,7 @@ final class PartFile implements AutoCloseable {
     Saved write(Source source, Progress progress) throws BackupException {
         try (FileChannel channel = Disk.createFile(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 Worker syncs = new Worker("trivet-sync")) {
-            OutputStream out = new Counting(Channels.newOutputStream(channel), progress.begin("written"));
+            OutputStream out = counting(Channels.newOutputStream(channel), progress.begin("written"));
             source.writeTo(out);
             out.flush();
             syncs.submit(() -> channel.force(true));
@@ -136,8 +136,7 @@ final class PartFile implements AutoCloseable {
 
     private Saved requireIntact(Source source, BackupFile backup, Progress progress) throws BackupException {
         try {
-            Verification.Intact store = Verification.requireIntact(new TrivetBackup(path, backup), work(), progress);
-            return new Saved(path, backup, store.incarnation(), store.wallMillis());
+            return Verification.requireIntact(new TrivetBackup(path, backup), work(), progress);
         } catch (BackupException e) {
             throw e.kind() == Kind.NOT_A_BACKUP
                     ? source.blame().failed("the backup of " + source + " is refused", e)
@@ -177,25 +176,12 @@ final class PartFile implements AutoCloseable {
         return Kind.DISK.failed("cannot write " + path, e);
     }
 
-    private static final class Counting extends FilterOutputStream {
-        private final LongConsumer written;
-        private long count;
-
-        Counting(OutputStream out, LongConsumer written) {
-            super(out);
-            this.written = written;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-            count += length;
-            written.accept(count);
-        }
+    private static OutputStream counting(OutputStream out, LongConsumer written) {
+        return new CountingOutputStream(out) {
+            @Override
+            protected void afterWrite(int length) {
+                written.accept(getByteCount());
+            }
+        };
     }
 }

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +58,6 @@ public final class Restore {
         REBASED,
         BOOTSTRAPPED,
         COMPLETE
-    }
-
-    /** Called after each step. */
-    interface Observer {
-        void done(Step step);
     }
 
     /**
@@ -94,7 +90,7 @@ public final class Restore {
     private final @Nullable TokenChoice choice;
     private final boolean dropTokens;
     private final String version;
-    private final Observer observer;
+    private final Consumer<Step> observer;
 
     /**
      * @param bump how far above the backup's revision the new cluster begins, at least 0; null for an {@link AgeBump}.
@@ -114,7 +110,7 @@ public final class Restore {
             boolean moveAside,
             @Nullable TokenChoice choice,
             String version,
-            Observer observer) {
+            Consumer<Step> observer) {
         this.config = config;
         this.root = config.dataDir().toAbsolutePath().normalize();
         this.chosenBump = bump;
@@ -257,7 +253,7 @@ public final class Restore {
                 destination.clearInterrupted();
                 staged.stage(root);
                 staged.accounts().requireChoice(choice);
-                observer.done(Step.VERIFIED);
+                observer.accept(Step.VERIFIED);
             }
         }
 
@@ -269,7 +265,7 @@ public final class Restore {
 
         private Result replace() throws BackupException {
             Path aside = destination.vacate(staged.store(root));
-            observer.done(Step.MOVED_ASIDE);
+            observer.accept(Step.MOVED_ASIDE);
             List<String> warnings = new ArrayList<>(staged.warnings());
             if (backup instanceof EtcdBackup etcd) {
                 warnings.addAll(warnings(etcd.accounts()));
@@ -281,7 +277,7 @@ public final class Restore {
                         + " --bump-revision");
             }
             int tokens = fill(aside, warnings);
-            observer.done(Step.COMPLETE);
+            observer.accept(Step.COMPLETE);
             return result(tokens, aside, warnings);
         }
 
@@ -293,15 +289,15 @@ public final class Restore {
         /** Returns the number of tokens in the restored store. */
         private int fill(@Nullable Path aside, List<String> warnings) throws BackupException {
             try (DataDirectory directory = DataDirectory.restore(config)) {
-                observer.done(Step.MARKED);
+                observer.accept(Step.MARKED);
                 DataRemoval.clear(directory);
                 staged.moveTo(root, directory.store());
-                observer.done(Step.INSTALLED);
+                observer.accept(Step.INSTALLED);
                 RestoredStore.rebase(directory.store(), config.clusterId(), bump, StoppedNode.STORE);
                 if (dropTokens) {
                     RestoredStore.removeTokens(directory.store(), StoppedNode.STORE);
                 }
-                observer.done(Step.REBASED);
+                observer.accept(Step.REBASED);
                 int tokens;
                 AgeBump later;
                 try (Store store = Store.open(directory.store(), config.clusterId(), StoppedNode.STORE)) {
@@ -315,7 +311,7 @@ public final class Restore {
                 if (aside != null) { // the backup may lack the archiver's token
                     ArchiveNote.copy(aside, directory.raft());
                 }
-                observer.done(Step.BOOTSTRAPPED);
+                observer.accept(Step.BOOTSTRAPPED);
                 directory.update(directory.identity().with(State.NEW, origin()).with(later));
                 return tokens;
             } catch (IOException | UncheckedIOException | StoreException e) {

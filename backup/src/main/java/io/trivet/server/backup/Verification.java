@@ -1,6 +1,7 @@
 package io.trivet.server.backup;
 
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.backup.Target.Saved;
 import io.trivet.statemachine.AuditReport;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.StoreView;
@@ -20,8 +21,6 @@ import java.util.function.LongConsumer;
  *     though their files differ
  */
 public record Verification(Restorable backup, AuditReport audit, String content) {
-    /** Facts from a verified store that its manifest lacks. */
-    record Intact(BackupIncarnation incarnation, long wallMillis) {}
 
     /**
      * Verifies a backup file.
@@ -39,13 +38,14 @@ public record Verification(Restorable backup, AuditReport audit, String content)
      * Verifies a backup whose head has been read. No backup is saved or restored without this audit, because its
      * digests may have been computed over corrupt data.
      *
-     * @param work a directory for the store, which is created and deleted here
+     * @param work a directory for the store, which must not exist; the caller deletes it
      */
-    static Intact requireIntact(Restorable digested, Path work, Progress progress) throws BackupException {
-        try (ExtractedBackup backup = ExtractedBackup.open(digested, work, progress)) {
+    static Saved requireIntact(TrivetBackup digested, Path work, Progress progress) throws BackupException {
+        try (ExtractedBackup backup = ExtractedBackup.keepIn(work, digested, progress, file -> {})) {
             audit(digested.path(), backup, progress);
             Store store = backup.store();
-            return new Intact(new BackupIncarnation(store.membership(), digested.revision()), store.wallMillis());
+            BackupIncarnation incarnation = new BackupIncarnation(store.membership(), digested.revision());
+            return new Saved(digested.path(), digested.file(), incarnation, store.wallMillis());
         }
     }
 

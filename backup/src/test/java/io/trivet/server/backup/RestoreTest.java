@@ -44,6 +44,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -518,7 +519,7 @@ class RestoreTest {
         assertEquals(1, String.valueOf(refused.getMessage()).lines().count());
     }
 
-    private Restore.Result restore(NodeConfig config, boolean moveAside, Restore.Observer observer) throws Exception {
+    private Restore.Result restore(NodeConfig config, boolean moveAside, Consumer<Step> observer) throws Exception {
         return new Restore(config, BUMP, moveAside, null, "test", observer).run(file, Progress.NONE);
     }
 
@@ -601,7 +602,7 @@ class RestoreTest {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Restore.Observer killedAfter(Step last) {
+    private static Consumer<Step> killedAfter(Step last) {
         return step -> {
             if (step == last) {
                 throw new Killed();

@@ -8,7 +8,6 @@ import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.OldBackups;
 import io.trivet.server.backup.Source;
 import io.trivet.server.backup.StoppedNode;
-import io.trivet.server.backup.StreamTarget;
 import io.trivet.server.backup.Target;
 import io.trivet.server.backup.Target.Saved;
 import io.trivet.server.cli.options.ClusterCommand;
@@ -94,7 +93,7 @@ final class SaveCommand extends ClusterCommand {
         Main.logOnlyWarnings();
         checkOptions();
         if (file.toString().equals(STANDARD_OUTPUT)) {
-            cluster().writeTo(new StreamTarget(new FileOutputStream(Launcher.output())));
+            cluster().writeTo(new FileOutputStream(Launcher.output()));
             return;
         }
         ServiceMounts.requireMounted("the backup", file);
