@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
  * @param forDuration how long the condition must hold before the alert fires
  * @param title the heading of the section in {@code docs/troubleshooting.md} that says what to do
  * @param summary a Prometheus template, limited to the placeholders that {@link #describe} supports
- * @param runbook the page of the manual that has the same heading, and all the steps
  */
 record AlertRule(
         String name,
@@ -23,19 +22,8 @@ record AlertRule(
         MetricExpression condition,
         Duration forDuration,
         String title,
-        String summary,
-        String runbook) {
+        String summary) {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{ (.+?) }}");
-
-    AlertRule(
-            String name,
-            Alert.Severity severity,
-            MetricExpression condition,
-            Duration forDuration,
-            String title,
-            String summary) {
-        this(name, severity, condition, forDuration, title, summary, "troubleshooting.md");
-    }
 
     /** The anchor of the section, as GitHub makes it. */
     String section() {

@@ -153,8 +153,7 @@ final class AlertRules {
                     MetricExpressions.ARCHIVE_AGE.above(ofMinutes(5).toSeconds()),
                     ofMinutes(1),
                     "The archive is behind",
-                    "The archive may lack the writes of the last {{ $value | humanizeDuration }}",
-                    "backup.md"),
+                    "The archive may lack the writes of the last {{ $value | humanizeDuration }}"),
             new AlertRule(
                     "TrivetAuditFails",
                     CRITICAL,

@@ -45,7 +45,6 @@ final class ArchiveProgress {
     private @Nullable Long reportedAt;
     private @Nullable Long forgottenAt;
     private @Nullable String timeline;
-    private long namedAt;
 
     ArchiveProgress(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -64,17 +63,16 @@ final class ArchiveProgress {
 
     synchronized void name(@Nullable String named) {
         timeline = named;
-        namedAt = scheduler.nanoTime();
     }
 
     /**
-     * @param named null from an archiver that is starting, or is older than 0.9.0. The latter may have left the known timeline
+     * @param named null from an archiver that is starting
      * @param age null if the archiver cannot vouch for the archive
      */
     synchronized void report(@Nullable String named, @Nullable Duration age) {
         long now = scheduler.nanoTime();
         reportedAt = now;
-        if (named != null || (age != null && now - namedAt >= RECENT.toNanos())) {
+        if (named != null) {
             name(named);
         }
         if (age == null) {

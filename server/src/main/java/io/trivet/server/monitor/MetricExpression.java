@@ -53,12 +53,8 @@ record MetricExpression(
         return new MetricExpression(promql, List.of(needed), samples);
     }
 
-    MetricExpression above(long limit) {
-        return keep(promql + " > " + limit, value -> value > limit);
-    }
-
-    MetricExpression above(double limit) {
-        return keep(promql + " > " + limit, value -> value > limit);
+    MetricExpression above(Number limit) {
+        return keep(promql + " > " + limit, value -> value > limit.doubleValue());
     }
 
     MetricExpression below(long limit) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * The quantities that are not a plain {@link Measure}. Most come from the members' status, which is newer than their
- * reports, and which members of all releases provide.
+ * reports.
  */
 final class MetricExpressions {
     static final MetricExpression LEADERS =

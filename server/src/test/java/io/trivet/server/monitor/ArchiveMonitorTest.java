@@ -175,7 +175,7 @@ class ArchiveMonitorTest {
     }
 
     @Test
-    void when_aTimelineIsReported_then_itOutlastsRestarts_butNoTakeoverOrOlderArchiver() throws IOException {
+    void when_aTimelineIsReported_then_itOutlastsRestarts_butNoTakeover() throws IOException {
         for (String named : List.of("c/first-1", "c/first-7")) {
             timeline = named;
             report(12, ZERO);
@@ -184,8 +184,6 @@ class ArchiveMonitorTest {
         timeline = null;
         report(20, NO_AGE);
         assertEquals("c/first-7", members.get("a").monitor().timeline());
-        report(2, ZERO);
-        assertNull(members.get("a").monitor().timeline());
 
         timeline = "c/first-8";
         report(12, ZERO);
