@@ -112,7 +112,7 @@ public final class Authenticator implements AutoCloseable {
 
     /** The authorization of a call that is open to all. */
     public static Authorization openCall(InetAddress address) {
-        return Authorization.of(Caller.unknown(address), Permissions.NONE, null, () -> true);
+        return new Authorization(Caller.unknown(address), Permissions.NONE, () -> true);
     }
 
     private Authorization withoutTokens(InetAddress address) {

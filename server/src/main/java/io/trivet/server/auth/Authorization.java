@@ -9,7 +9,6 @@ import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +19,9 @@ public final class Authorization {
     /** The source of a client's permissions, which may change during its request. Thread-safe; no method blocks. */
     interface Grant {
         /** See {@link Authorization#token}. */
-        @Nullable TokenVersion version();
+        default @Nullable TokenVersion version() {
+            return null;
+        }
 
         /** See {@link Authorization#isCurrent}. */
         boolean isCurrent();
@@ -46,14 +47,6 @@ public final class Authorization {
         }
     }
 
-    /** A grant that is not backed by a token in the store. */
-    private record Unstored(@Nullable TokenVersion version, BooleanSupplier current) implements Grant {
-        @Override
-        public boolean isCurrent() {
-            return current.getAsBoolean();
-        }
-    }
-
     private final Caller caller;
     private final Permissions permissions;
     private final Grant grant;
@@ -63,17 +56,6 @@ public final class Authorization {
         this.caller = caller;
         this.permissions = permissions;
         this.grant = grant;
-    }
-
-    /**
-     * Creates the authorization of a client that needs no token from the store.
-     *
-     * @param token see {@link TokenVersion#ofRoot}
-     * @param current whether the client still has these permissions
-     */
-    static Authorization of(
-            Caller caller, Permissions permissions, @Nullable TokenVersion token, BooleanSupplier current) {
-        return new Authorization(caller, permissions, new Unstored(token, current));
     }
 
     public Caller caller() {

@@ -45,11 +45,6 @@ final class OpenAccess implements Grant {
     }
 
     @Override
-    public @Nullable TokenVersion version() {
-        return null;
-    }
-
-    @Override
     public boolean isCurrent() {
         return isOpenBy(tokens.known());
     }

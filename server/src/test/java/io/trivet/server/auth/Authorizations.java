@@ -10,13 +10,13 @@ import java.util.function.BooleanSupplier;
 public final class Authorizations {
     /** Of a client that may do everything. */
     public static final Authorization ALL =
-            Authorization.of(Caller.unknown(InetAddress.getLoopbackAddress()), Permissions.ALL, null, () -> true);
+            new Authorization(Caller.unknown(InetAddress.getLoopbackAddress()), Permissions.ALL, () -> true);
 
     private Authorizations() {}
 
     /** Returns the authorization of the token {@code t}. */
     public static Authorization of(BooleanSupplier isCurrent, Permission... allow) {
         Caller caller = new Caller("t", "", InetAddress.getLoopbackAddress());
-        return Authorization.of(caller, new Permissions(List.of(allow), false), null, isCurrent);
+        return new Authorization(caller, new Permissions(List.of(allow), false), isCurrent::getAsBoolean);
     }
 }

@@ -23,7 +23,6 @@ import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.command.RangeFilter;
-import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import java.net.InetAddress;
 import java.util.List;
@@ -58,8 +57,7 @@ class CommandAccessTest {
 
     private static void require(Command command, Permission... allow) {
         Caller caller = Caller.unknown(InetAddress.getLoopbackAddress());
-        Authorization.of(caller, new Permissions(List.of(allow), false), new TokenVersion("t", 1), () -> true)
-                .require(new Write(command));
+        new Authorization(caller, new Permissions(List.of(allow), false), () -> true).require(new Write(command));
     }
 
     /** Some answers to a write tell what was there before. */
