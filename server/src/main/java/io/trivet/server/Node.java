@@ -165,7 +165,8 @@ public final class Node implements AutoCloseable {
     private void run() {
         try {
             JRaftGlobals.load();
-            serve(withinOpenFiles(config));
+            checkOpenFiles();
+            serve();
         } catch (Throwable e) { // also an Error, such as for a missing native library
             failed(e);
         } finally {
@@ -181,13 +182,13 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void serve(NodeConfig limited) throws InterruptedException {
-        startOrRepair(limited);
+    private void serve() throws InterruptedException {
+        startOrRepair();
         started.complete(null);
         while (control.awaitRestart()) {
             LOG.info("{} restarts for the takeover", config.nodeId());
             closeParts();
-            startOrRepair(limited);
+            startOrRepair();
         }
         LOG.info("{} is stopping", config.nodeId());
     }
@@ -216,8 +217,8 @@ public final class Node implements AutoCloseable {
     }
 
     /** Starts the node. If a later phase finds corruption, a second start repairs it. */
-    private void startOrRepair(NodeConfig limited) throws InterruptedException {
-        Start first = begin(limited);
+    private void startOrRepair() throws InterruptedException {
+        Start first = begin();
         try {
             cluster = first.all();
         } catch (Refusal e) {
@@ -225,20 +226,20 @@ public final class Node implements AutoCloseable {
                 throw e;
             }
             closeParts();
-            cluster = begin(limited).all();
+            cluster = begin().all();
         }
         LOG.info("{} has started", config.nodeId());
         host.supervisor().isUp();
     }
 
-    private Start begin(NodeConfig limited) {
-        Start start = new Start(parts.add(new NodeScheduler()), limited, parts, fatal, host, control);
+    private Start begin() {
+        Start start = new Start(parts.add(new NodeScheduler()), config, parts, fatal, host, control);
         latest = start;
         return start;
     }
 
-    /** Lowers the limit of client connections, so that the node keeps the file descriptors that it needs itself. */
-    private static NodeConfig withinOpenFiles(NodeConfig config) {
+    /** Warns if {@link OpenFiles} leaves clients fewer connections than configured, and refuses if it leaves none. */
+    private void checkOpenFiles() {
         OpenFiles files = OpenFiles.ofProcess();
         int connections = files.forClients(config);
         String limit = "this process may open only " + files.limit() + " files";
@@ -253,7 +254,6 @@ public final class Node implements AutoCloseable {
                     config.http().maxConnections(),
                     advice);
         }
-        return config.withMaxConnections(connections);
     }
 
     private final class SelfStop implements FatalErrorHandler {

@@ -3,6 +3,7 @@ package io.trivet.server;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.OpenFiles;
 import io.trivet.server.http.HttpServer;
 import io.trivet.server.http.access.Services;
 import io.trivet.server.http.monitor.MonitorHandler;
@@ -179,7 +180,7 @@ final class Serving {
 
     private WatchService startWatches(StoreAccess access) {
         WatchQuota quota = new WatchQuota(
-                config.limits().maxWatches(), config.http().maxConnections(), listeners.memory.lasting());
+                config.limits().maxWatches(), OpenFiles.ofProcess().forClients(config), listeners.memory.lasting());
         Duration leaderTimeout = config.raft().maxStalenessForWatches();
         return new WatchService(scheduler, access, store, quota, leaderTimeout, metrics);
     }

@@ -35,37 +35,6 @@ public record NodeConfig(
         members = List.copyOf(members);
     }
 
-    /** Returns a copy with another {@code http.max_connections}. */
-    public NodeConfig withMaxConnections(int connections) {
-        Http changed = new Http(
-                http.listen(),
-                http.probeListen(),
-                http.ioThreads(),
-                http.workerThreads(),
-                http.requestHeaderTimeout(),
-                http.requestBodyTimeout(),
-                http.idleTimeout(),
-                http.slowRequest(),
-                connections,
-                http.allowedOrigins(),
-                http.allowedHosts(),
-                http.tls());
-        return new NodeConfig(
-                nodeId,
-                dataDir,
-                clusterId,
-                trustsNetwork,
-                members,
-                cluster,
-                changed,
-                raft,
-                auth,
-                limits,
-                retention,
-                storage,
-                audit);
-    }
-
     /** This node's entry in the members. */
     public Member self() {
         return member(members, nodeId);
@@ -220,12 +189,6 @@ public record NodeConfig(
         public Tls {
             allowedNames = List.copyOf(allowedNames);
             members = List.copyOf(members);
-        }
-
-        /** Files whose certificates need not name a member. */
-        public Tls(
-                Path certificate, Path key, @Nullable Path authorities, boolean isOptional, List<String> allowedNames) {
-            this(certificate, key, authorities, isOptional, allowedNames, List.of());
         }
     }
 

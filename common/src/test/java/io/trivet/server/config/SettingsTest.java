@@ -112,6 +112,7 @@ class SettingsTest {
                                 Path.of("tls/http.key"),
                                 Path.of("tls/clients.crt"),
                                 true,
+                                List.of(),
                                 List.of())),
                 new Raft(
                         new Address("0.0.0.0", 7002),
@@ -130,7 +131,8 @@ class SettingsTest {
                                 Path.of("tls/raft.key"),
                                 Path.of("tls/ca.crt"),
                                 true,
-                                List.of("one", "two.example.org"))),
+                                List.of("one", "two.example.org"),
+                                List.of())),
                 new Auth(
                         new Secret("a.long~token"),
                         Path.of("/etc/trivet/root-token"),

@@ -129,7 +129,12 @@ class NeededCertificatesTest {
         Path key = folder.resolve("node.key");
         PemWriter.writeKey(key, keys("node").getPrivate());
         return new NodeConfig.Tls(
-                bundle("node.crt", chain), key, trusted == null ? null : bundle("ca.crt", trusted), false, List.of());
+                bundle("node.crt", chain),
+                key,
+                trusted == null ? null : bundle("ca.crt", trusted),
+                false,
+                List.of(),
+                List.of());
     }
 
     private Path bundle(String name, String certificates) throws Exception {

@@ -41,7 +41,8 @@ class TlsFilesTest {
         certificate = folder.resolve("tls.crt");
         key = folder.resolve("tls.key");
         issue("old").write(certificate, key);
-        files = TlsFiles.open("http.tls", new NodeConfig.Tls(certificate, key, null, false, List.of()), () -> now);
+        files = TlsFiles.open(
+                "http.tls", new NodeConfig.Tls(certificate, key, null, false, List.of(), List.of()), () -> now);
     }
 
     private CertificateAuthority.Credential issue(String name) {
@@ -121,7 +122,7 @@ class TlsFilesTest {
         Path authorities = folder.resolve("ca.crt");
         known.own().write(authorities, folder.resolve("ca.key"));
         files = TlsFiles.open(
-                "raft.tls", new NodeConfig.Tls(certificate, key, authorities, false, List.of()), () -> now);
+                "raft.tls", new NodeConfig.Tls(certificate, key, authorities, false, List.of(), List.of()), () -> now);
     }
 
     private void assertKept(CertificateAuthority.Credential renewed, String reason) throws Exception {
@@ -194,6 +195,6 @@ class TlsFilesTest {
     private NodeConfig.Tls allowing(CertificateAuthority known, String... names) throws Exception {
         Path authorities = folder.resolve("ca.crt");
         known.own().write(authorities, folder.resolve("ca.key"));
-        return new NodeConfig.Tls(certificate, key, authorities, false, List.of(names));
+        return new NodeConfig.Tls(certificate, key, authorities, false, List.of(names), List.of());
     }
 }

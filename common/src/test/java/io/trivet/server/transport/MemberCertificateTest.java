@@ -40,8 +40,8 @@ class MemberCertificateTest {
         AUTHORITY.own().write(files.resolve("ca.crt"), files.resolve("ca.key"));
         credential.write(files.resolve("crt"), files.resolve("key"));
         List<String> names = allowed.isEmpty() ? List.of() : List.of("node1", allowed);
-        NodeConfig.Tls config =
-                new NodeConfig.Tls(files.resolve("crt"), files.resolve("key"), files.resolve("ca.crt"), false, names);
+        NodeConfig.Tls config = new NodeConfig.Tls(
+                files.resolve("crt"), files.resolve("key"), files.resolve("ca.crt"), false, names, List.of());
         return TlsConnections.open(SystemScheduler.INSTANCE, "raft.tls", config, 1);
     }
 
@@ -50,7 +50,7 @@ class MemberCertificateTest {
         int port = FreePorts.one();
         try (client;
                 server;
-                IoThreads threads = IoThreads.start("test-io", 1);
+                IoThreads threads = IoThreads.start("test-io", 1, () -> false);
                 PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, client, null)) {
             Listener listener = Listener.start(
                     SystemScheduler.INSTANCE, threads, "127.0.0.1", port, server, () -> (message, to) -> {

@@ -36,12 +36,13 @@ class TlsHandshakeTest implements TlsHandshake.Outcome {
         Path key = folder.resolve("node.key");
         Duration valid = Duration.ofDays(1);
         CertificateAuthority.create("ca", valid).issue("node", List.of(), valid).write(certificate, key);
-        TlsFiles files = TlsFiles.open("http.tls", new NodeConfig.Tls(certificate, key, null, false, List.of()));
+        TlsFiles files =
+                TlsFiles.open("http.tls", new NodeConfig.Tls(certificate, key, null, false, List.of(), List.of()));
         SSLEngine engine = files.accepting();
         CompletableFuture<Runnable> queued = new CompletableFuture<>();
         CompletableFuture<StreamConnection> accepted = new CompletableFuture<>();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one());
-        try (IoThreads threads = IoThreads.start("test-io", 1);
+        try (IoThreads threads = IoThreads.start("test-io", 1, () -> false);
                 var listener = threads.listen(address, OptionMap.EMPTY, accepted::complete);
                 SocketChannel client = SocketChannel.open(address)) {
             listener.resumeAccepts();

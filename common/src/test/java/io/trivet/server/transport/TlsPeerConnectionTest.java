@@ -50,7 +50,7 @@ class TlsPeerConnectionTest extends PeerConnectionTest {
             return TlsConnections.open(
                     SystemScheduler.INSTANCE,
                     "raft.tls",
-                    new NodeConfig.Tls(certificate, key, authorities, isOptional, List.of()),
+                    new NodeConfig.Tls(certificate, key, authorities, isOptional, List.of(), List.of()),
                     1);
         } catch (Exception e) {
             throw new AssertionError(e);

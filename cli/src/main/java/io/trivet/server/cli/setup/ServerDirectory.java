@@ -43,7 +43,7 @@ record ServerDirectory(OperatorDirectory operator, Member member, Path path, Str
         } else if (Disk.exists(path.resolve(KEY))) {
             try {
                 NodeConfig.Tls files = new NodeConfig.Tls(
-                        path.resolve(CERTIFICATE), path.resolve(KEY), operator.ca(), false, List.of());
+                        path.resolve(CERTIFICATE), path.resolve(KEY), operator.ca(), false, List.of(), List.of());
                 TlsFiles.checkIssuedFor(files, member);
             } catch (TlsException e) {
                 throw unfit(path, String.valueOf(e.getMessage()));

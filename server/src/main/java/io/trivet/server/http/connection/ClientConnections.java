@@ -3,6 +3,7 @@ package io.trivet.server.http.connection;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.OpenFiles;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.flow.Transfers;
@@ -95,7 +96,7 @@ public final class ClientConnections {
         this.memory = memory;
         this.timeouts = new Transfers.Timeouts(
                 http.requestBodyTimeout(), config.limits().maxTimeout());
-        this.maxConnections = Math.min(http.maxConnections(), memory.maxConnections());
+        this.maxConnections = Math.min(OpenFiles.ofProcess().forClients(config), memory.maxConnections());
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
     }
 

@@ -87,7 +87,10 @@ class Http2SourceTest {
         authority.own().write(folder.resolve("ca.crt"), folder.resolve("ca.key"));
         authority.issue("node", List.of("127.0.0.1"), valid).write(certificate, key);
         return TlsConnections.open(
-                SystemScheduler.INSTANCE, "http.tls", new NodeConfig.Tls(certificate, key, null, true, List.of()), 1);
+                SystemScheduler.INSTANCE,
+                "http.tls",
+                new NodeConfig.Tls(certificate, key, null, true, List.of(), List.of()),
+                1);
     }
 
     private RawHttp2 connect(InetSocketAddress server, boolean isEncrypted) throws Exception {
