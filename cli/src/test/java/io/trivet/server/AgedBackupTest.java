@@ -59,7 +59,7 @@ class AgedBackupTest {
     private Path agedBackup() throws IOException {
         Path checkpoint = folder.resolve("checkpoint");
         try (Store store = Store.open(folder.resolve("store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20))) {
-            apply(store, new Command.RaiseLevel(Level.REJOINS));
+            apply(store, new Command.RaiseLevel(Level.BACKUP_PERMISSION));
             for (int i = 0; i < FLUSHES; i++) {
                 byte[] key = String.valueOf(1_000 + i).getBytes(StandardCharsets.UTF_8);
                 apply(store, new Command.Put(key, key, "text/plain", Condition.ALWAYS));

@@ -34,7 +34,7 @@ public final class ConfiguredFiles {
             } catch (IOException e) {
                 String user = System.getProperty("user.name");
                 String reason = Disk.reason(e) + (e instanceof AccessDeniedException ? remedy(user, token) : "");
-                throw unreadable(
+                throw Reason.CONFIGURATION.because(
                         "the user " + user + " cannot read the root token in " + shown(token) + ": " + reason, e);
             }
         }
@@ -77,10 +77,9 @@ public final class ConfiguredFiles {
             Optional<Path> refused =
                     files(config).filter(file -> !user.get().canRead(file)).findFirst();
             if (refused.isPresent()) {
-                throw unreadable(
+                throw Reason.CONFIGURATION.because(
                         "the user " + user.get().name() + ", which owns the data directory, cannot read "
-                                + refused.get() + remedy(user.get().name(), refused.get()),
-                        null);
+                                + refused.get() + remedy(user.get().name(), refused.get()));
             }
         }
     }
@@ -96,9 +95,5 @@ public final class ConfiguredFiles {
     /** Advice for an unreadable file: it may belong to another user, or a parent directory may be inaccessible. */
     private static String remedy(String user, Path file) {
         return ": run chown " + user + " " + file + ", and let this user open its directories";
-    }
-
-    private static Refusal unreadable(String message, @Nullable Throwable cause) {
-        return Reason.CONFIGURATION.because(message, cause);
     }
 }

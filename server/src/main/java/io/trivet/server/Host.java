@@ -17,8 +17,4 @@ public record Host(@Nullable FatalErrorHandler exit, Supervisor supervisor, LogL
     public static Host sharing(int memoryShares) {
         return new Host(null, Supervisor.NONE, LogLevels.FIXED, memoryShares);
     }
-
-    public static Host exitingBy(FatalErrorHandler exit) {
-        return new Host(exit, Supervisor.NONE, LogLevels.FIXED, 1);
-    }
 }

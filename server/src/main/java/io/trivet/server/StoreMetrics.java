@@ -33,10 +33,16 @@ final class StoreMetrics {
         metrics.gauge("trivet.store.keys", "Keys that have a record", store, Store::keys);
         figure("trivet.store.memory.tables.bytes", "Changes in memory", StoreFigures::memoryTableBytes);
         figure("trivet.store.block.cache.bytes", "Blocks of table files in memory", StoreFigures::blockCacheBytes);
-        rowCache("hit", Store::rowCacheHits);
-        rowCache("miss", Store::rowCacheMisses);
-        valueCache("hit", Store::valueCacheHits);
-        valueCache("miss", Store::valueCacheMisses);
+        cache(
+                "trivet.store.row.cache.lookups",
+                "Look-ups of current records in the cache of short ones",
+                Store::rowCacheHits,
+                Store::rowCacheMisses);
+        cache(
+                "trivet.store.value.cache.lookups",
+                "Look-ups of long values in their cache",
+                Store::valueCacheHits,
+                Store::valueCacheMisses);
         figure(
                 "trivet.store.tables.bytes",
                 "Table files and blob files that make up the present state",
@@ -68,24 +74,9 @@ final class StoreMetrics {
                 known -> known.oldestOutcomeAge(clusterMillis.getAsLong()) / 1000.0);
     }
 
-    private void rowCache(String result, ToDoubleFunction<Store> lookUps) {
-        metrics.count(
-                "trivet.store.row.cache.lookups",
-                "Look-ups of current records in the cache of short ones",
-                store,
-                lookUps,
-                "result",
-                result);
-    }
-
-    private void valueCache(String result, ToDoubleFunction<Store> lookUps) {
-        metrics.count(
-                "trivet.store.value.cache.lookups",
-                "Look-ups of long values in their cache",
-                store,
-                lookUps,
-                "result",
-                result);
+    private void cache(String name, String description, ToDoubleFunction<Store> hits, ToDoubleFunction<Store> misses) {
+        metrics.count(name, description, store, hits, "result", "hit");
+        metrics.count(name, description, store, misses, "result", "miss");
     }
 
     private void figure(String name, String description, ToDoubleFunction<StoreFigures> figure) {

@@ -62,7 +62,7 @@ class HttpStopTest {
     private void stopWhileRequestsCome(Set<Integer> answers) throws Exception {
         for (int i = 0; i < STOPS; i++) {
             int port = FreePorts.one();
-            IoThreads threads = IoThreads.start("test-clients", 1);
+            IoThreads threads = IoThreads.start("test-clients", 1, () -> false);
             NodeConfig config = config(port);
             TlsConnections tls = config.http().tls() == null
                     ? null
@@ -71,7 +71,7 @@ class HttpStopTest {
             HttpServer server = new HttpServer(
                     SystemScheduler.INSTANCE,
                     config,
-                    new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.of(config)),
+                    new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.of(config, 1)),
                     threads,
                     tls,
                     null,

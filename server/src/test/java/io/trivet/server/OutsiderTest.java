@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** A node that was removed asks its cluster all the same. */
 @Tag("gate")
 class OutsiderTest extends ChangingCluster {
-    private final IoThreads threads = IoThreads.start("test-outsider", 1);
+    private final IoThreads threads = IoThreads.start("test-outsider", 1, () -> false);
     private TlsConnections tls;
     private MemberNetwork network;
     private NodeIdentity outsider;

@@ -10,6 +10,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Raft;
 import io.trivet.server.raft.storage.AppliedFile;
+import io.trivet.server.service.LogLevels;
 import io.trivet.testing.Poll;
 import io.trivet.testing.Rounds;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class SlowElectionTest {
         NodeConfig config = config(folder);
         List<String> fatal = new CopyOnWriteArrayList<>();
         for (int i = 0; i < Rounds.count(5); i++) {
-            Node.start(config, Host.exitingBy((message, cause) -> fatal.add(message)))
+            Node.start(config, new Host((message, cause) -> fatal.add(message), Supervisor.NONE, LogLevels.FIXED, 1))
                     .awaitStart()
                     .close();
         }

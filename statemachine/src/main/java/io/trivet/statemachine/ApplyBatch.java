@@ -376,7 +376,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     private KeyRecord following(Version old, long revision, String contentType, byte[] value) {
         long modified = level >= Level.TRANSACTIONS ? now : 0;
-        return new KeyRecord(revision, old.createRevision(), old.number() + 1, 0, modified, contentType, value);
+        return new KeyRecord(
+                revision, old.createRevision(), old.number() + 1, 0, modified, null, 0, null, contentType, value);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.expiry.Lease;
-import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
@@ -16,7 +15,6 @@ import io.trivet.statemachine.storage.Version;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Grants and renews locks. A lock is a record that only one client can create. A request for a held lock can queue, and
@@ -68,7 +66,7 @@ final class Locking {
                         new Holder(request.ticket(), request.ttl()));
         byte[] row = RecordCodec.encode(created);
         KeyDraft change = new KeyDraft(key, null, row);
-        if (!hasRoom(key, null, row)) {
+        if (!batch.hasRoomFor(List.of(change))) {
             return batch.rejected(Reason.LEASE_FULL);
         }
         batch.change(List.of(change));
@@ -122,17 +120,11 @@ final class Locking {
                 record.holder() == null ? null : new Holder(record.holder().ticket(), ttl);
         KeyRecord changed = batch.leases().timed(record, lifetime, holder);
         byte[] row = RecordCodec.encode(changed);
-        if (!hasRoom(key, batch.currentRow(key), row)) {
+        if (!batch.hasRoomFor(List.of(new KeyDraft(key, batch.currentRow(key), row)))) {
             return batch.rejected(Reason.LEASE_FULL);
         }
         batch.replace(key, row);
         return locked(changed);
-    }
-
-    private boolean hasRoom(byte[] key, byte @Nullable [] before, byte[] after) {
-        Leases.LeaseCapacity capacity = batch.leases().new LeaseCapacity();
-        capacity.replace(key, before, after);
-        return capacity.isEnough(batch.level());
     }
 
     private Outcome locked(KeyRecord record) {

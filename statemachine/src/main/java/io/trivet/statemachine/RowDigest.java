@@ -38,7 +38,7 @@ final class RowDigest {
                     && family != Family.VALUES) { // a store without long values has the digest of earlier releases
                 update(family.rocksName());
             }
-            try (Cursor rows = view.uncachedRows(family, next == null ? new byte[0] : next)) {
+            try (Cursor rows = view.uncachedRows(family, next == null ? new byte[0] : next, null)) {
                 for (; rows.hasRow(); rows.next()) {
                     if (bytes >= end) {
                         next = rows.key();

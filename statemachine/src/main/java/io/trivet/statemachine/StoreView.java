@@ -41,11 +41,7 @@ public final class StoreView {
     private final ClusterTime time;
     private final LongConsumer progress;
 
-    StoreView(View view, PublishedState published, RangeCounts counts) {
-        this(view, published, counts, bytes -> {});
-    }
-
-    private StoreView(View view, PublishedState published, RangeCounts counts, LongConsumer progress) {
+    StoreView(View view, PublishedState published, RangeCounts counts, LongConsumer progress) {
         this.progress = progress;
         this.view = view;
         this.published = published;

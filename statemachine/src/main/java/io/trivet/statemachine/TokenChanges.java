@@ -22,7 +22,8 @@ final class TokenChanges {
         ExpiryTime expiry = create.ttlMillis() == 0
                 ? null
                 : ExpiryTime.from(batch.leases().time().millis(), create.ttlMillis());
-        Token token = new Token(create.id(), create.name(), create.hash(), create.allow(), index, create.ttl(), expiry);
+        Token token = new Token(
+                create.id(), create.name(), create.hash(), create.allow(), index, create.ttl(), expiry, null, null);
         boolean isStored = batch.level() >= Level.WALL_DEADLINES;
         return written(
                 expiry == null ? token : token.with(new WallDeadline(batch.now() + create.ttlMillis(), isStored)));

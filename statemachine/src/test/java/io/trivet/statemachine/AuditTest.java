@@ -142,7 +142,8 @@ class AuditTest {
     }
 
     private static byte[] record(long modRevision, long createRevision, long version) {
-        return RecordCodec.encode(new KeyRecord(modRevision, createRevision, version, 0, 0, "", new byte[0]));
+        return RecordCodec.encode(
+                new KeyRecord(modRevision, createRevision, version, 0, 0, null, 0, null, "", new byte[0]));
     }
 
     @Test

@@ -67,7 +67,7 @@ class GoldenBytesTest {
     private static final String CLOCK = "0000018bcfe56800";
     private static final String PUT_KEY = "00000002" + "6b00";
     private static final String PUT_REST = PUT_KEY + "0000000a" + "746578742f706c61696e" + "00000002" + "76ff";
-    private static final KeyRecord STORED = new KeyRecord(9, 7, 2, 0, 0, "text/plain", VALUE);
+    private static final KeyRecord STORED = new KeyRecord(9, 7, 2, 0, 0, null, 0, null, "text/plain", VALUE);
     private static final String RECORD = "01" + "01" + "00" + "0000000000000009" + "0000000000000007"
             + "0000000000000002" + "0000000a" + "746578742f706c61696e" + "00000002" + "76ff";
     private static final String REVISIONS_IN =
@@ -527,7 +527,7 @@ class GoldenBytesTest {
 
         String later = "01" + "01" + "03" + "0000000000000009" + "0000000000000007" + "0000000000000002" + "00000004"
                 + "0000019400000000" + "00000000" + "00000002" + "76ff";
-        KeyRecord fourth = new KeyRecord(9, 7, 2, 4, 0x19400000000L, "", VALUE);
+        KeyRecord fourth = new KeyRecord(9, 7, 2, 4, 0x19400000000L, null, 0, null, "", VALUE);
         assertEquals(later, Rows.hex(RecordCodec.encode(fourth)));
         assertTrue(Model.same(fourth, RecordCodec.decode(hex(later))));
         assertEquals(new Version(9, 7, 2, 4), Version.of(hex(later)));
@@ -577,7 +577,8 @@ class GoldenBytesTest {
         requireOnlyWhole(several, bytes -> ProposalCodec.decode(ByteBuffer.wrap(bytes)));
         byte[] outcome = OutcomeCodec.encode(List.of(new Outcome.Written(1, true)));
         requireOnlyWhole(outcome, bytes -> OutcomeCodec.decode(ByteBuffer.wrap(bytes)));
-        requireOnlyWhole(RecordCodec.encode(new KeyRecord(1, 1, 1, 0, 0, "a", VALUE)), RecordCodec::decode);
+        requireOnlyWhole(
+                RecordCodec.encode(new KeyRecord(1, 1, 1, 0, 0, null, 0, null, "a", VALUE)), RecordCodec::decode);
         requireOnlyWhole(new Change(Change.Kind.PUT, KEY, VALUE).encode(), Change::decode);
         requireOnlyWhole(new StoreState(1, 2, 3, 4, 5, 6).encode(), StoreState::decode);
     }

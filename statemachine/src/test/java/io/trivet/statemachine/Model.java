@@ -277,7 +277,7 @@ final class Model {
                 .add(
                         next == null
                                 ? new Version(revision, ordinal, kind, record, level)
-                                : new Version(revision, ordinal, Kind.RECREATE, next.withOrdinal(ordinal), level));
+                                : new Version(revision, ordinal, Kind.RECREATE, withOrdinal(next, ordinal), level));
     }
 
     /** Another record in place of the last, which says the same but for how long it stays. */
@@ -348,5 +348,19 @@ final class Model {
                         && ModelLocks.same(a.holder(), b.holder())
                         && a.contentType().equals(b.contentType())
                         && Arrays.equals(a.value(), b.value());
+    }
+
+    static KeyRecord withOrdinal(KeyRecord old, int ordinal) {
+        return new KeyRecord(
+                old.modRevision(),
+                old.createRevision(),
+                old.version(),
+                ordinal,
+                old.modifiedMillis(),
+                old.expiry(),
+                old.lease(),
+                old.holder(),
+                old.contentType(),
+                old.value());
     }
 }

@@ -61,7 +61,7 @@ final class ModelTransaction {
         for (byte[] key : touched) {
             KeyRecord record = now.get(key);
             Kind kind = record == null ? Kind.DELETE : recreated.contains(key) ? Kind.RECREATE : Kind.PUT;
-            model.add(key, ordinal, kind, record == null ? null : record.withOrdinal(ordinal));
+            model.add(key, ordinal, kind, record == null ? null : Model.withOrdinal(record, ordinal));
             ordinal++;
         }
         return new Outcome.Transacted(model.revision, succeeds, results);

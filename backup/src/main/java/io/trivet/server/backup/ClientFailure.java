@@ -32,6 +32,8 @@ public final class ClientFailure {
     }
 
     private static String reason(Throwable cause) {
-        return cause instanceof SSLException refused ? " (" + TlsAdvice.of(refused) + ")" : CallResult.reason(cause);
+        return cause instanceof SSLException refused
+                ? " (" + TlsAdvice.of(refused, "--") + ")"
+                : CallResult.reason(cause);
     }
 }

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.Host;
 import io.trivet.server.Node;
+import io.trivet.server.Supervisor;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.failure.Refusal;
+import io.trivet.server.service.LogLevels;
 import io.trivet.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +110,8 @@ final class Member {
                 List<String> all = new ArrayList<>(settings);
                 all.add("data_dir=" + data());
                 node = Node.start(
-                        ConfigLoader.load(config(), all), Host.exitingBy((message, cause) -> exit(own, message)));
+                        ConfigLoader.load(config(), all),
+                        new Host((message, cause) -> exit(own, message), Supervisor.NONE, LogLevels.FIXED, 1));
                 node.awaitStart();
                 new CountDownLatch(1).await();
             } catch (Refusal e) {

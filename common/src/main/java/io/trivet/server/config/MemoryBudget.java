@@ -55,11 +55,6 @@ public final class MemoryBudget {
         this.maxInflightBytes = maxInflightBytes;
     }
 
-    /** The budget of a node that has this JVM to itself. */
-    public static MemoryBudget of(NodeConfig config) {
-        return of(config, 1);
-    }
-
     /** The budget of a node that gets one of {@code shares} equal parts of this JVM's memory. */
     public static MemoryBudget of(NodeConfig config, int shares) {
         long total = Runtime.getRuntime().maxMemory();

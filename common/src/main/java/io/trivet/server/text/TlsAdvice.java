@@ -7,10 +7,6 @@ import java.io.IOException;
 public final class TlsAdvice {
     private TlsAdvice() {}
 
-    public static String of(IOException failure) {
-        return of(failure, "--");
-    }
-
     /** @param prefix the prefix of the options {@code ca}, {@code cert} and {@code key} */
     public static String of(IOException failure, String prefix) {
         String problem = TlsProblem.of(failure);

@@ -32,17 +32,14 @@ public final class IoThreads implements AutoCloseable {
         this.isIsolated = isIsolated;
     }
 
-    /** Starts daemon threads with this name prefix. */
-    public static IoThreads start(String name, int threads) {
-        return start(name, threads, () -> false);
-    }
-
     /** Starts further threads of the same node, which are isolated together with these. */
     public IoThreads startSibling(String name, int threads) {
         return start(name, threads, isIsolated);
     }
 
     /**
+     * Starts daemon threads with this name prefix.
+     *
      * @param isIsolated while it is true, the connections to other members on these threads close when they are used
      */
     public static IoThreads start(String name, int threads, BooleanSupplier isIsolated) {

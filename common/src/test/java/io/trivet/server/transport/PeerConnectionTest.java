@@ -47,7 +47,7 @@ class PeerConnectionTest {
     final @Nullable TlsConnections tls = tls();
     static final Duration LONG = Duration.ofSeconds(60);
 
-    final IoThreads threads = IoThreads.start("test-io", 1);
+    final IoThreads threads = IoThreads.start("test-io", 1, () -> false);
     private final PeerConnections connections = new PeerConnections(SystemScheduler.INSTANCE, threads, tls, null);
     private final AtomicInteger connected = new AtomicInteger();
     private final Queue<Integer> receivedTypes = new ConcurrentLinkedQueue<>();

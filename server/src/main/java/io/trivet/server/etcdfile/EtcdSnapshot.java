@@ -1,6 +1,7 @@
 package io.trivet.server.etcdfile;
 
 import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
@@ -15,7 +16,6 @@ import io.trivet.statemachine.checkpoint.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.RoundingMode;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -54,7 +54,7 @@ public final class EtcdSnapshot {
         file.bucket(EtcdFile.ALARMS, none -> {});
         file.bucket(EtcdFile.AUTH, bucket -> {
             bucket.put(name(EtcdFile.ENABLED), new byte[] {(byte) (accounts.getEnabled() ? 1 : 0)});
-            bucket.put(name("authRevision"), number(accountsRevision));
+            bucket.put(name("authRevision"), Longs.toByteArray(accountsRevision));
         });
         file.bucket(EtcdFile.ROLES, bucket -> {
             for (StoredRole role : accounts.getRolesList()) {
@@ -73,7 +73,7 @@ public final class EtcdSnapshot {
                 bucket -> store.leases((id, ttlMillis) -> {
                     long seconds = Math.max(1, LongMath.divide(ttlMillis, 1000, RoundingMode.CEILING));
                     bucket.put(
-                            number(id),
+                            Longs.toByteArray(id),
                             StoredLease.newBuilder()
                                     .setId(id)
                                     .setTtl(seconds)
@@ -85,7 +85,7 @@ public final class EtcdSnapshot {
         file.bucket(EtcdFile.META, bucket -> {
             byte[] revision = EtcdFile.revisionKey(Math.max(1, store.state().revision()), 0);
             bucket.put(name("confState"), name("{\"auto_leave\":false}")); // etcd 3.6.0 to 3.6.4 detect versions by it
-            bucket.put(name("consistent_index"), number(store.state().appliedIndex()));
+            bucket.put(name("consistent_index"), Longs.toByteArray(store.state().appliedIndex()));
             bucket.put(name(EtcdFile.COMPACTION_FINISHED), revision);
             bucket.put(name(EtcdFile.COMPACTION_SCHEDULED), revision);
         });
@@ -120,9 +120,5 @@ public final class EtcdSnapshot {
 
     private static byte[] name(String name) {
         return name.getBytes(StandardCharsets.US_ASCII);
-    }
-
-    private static byte[] number(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 }

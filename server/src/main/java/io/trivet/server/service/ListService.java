@@ -65,7 +65,7 @@ public final class ListService implements AutoCloseable {
             Duration staleness = staleness(options);
             ListResult.Page page = request.detail() == Detail.COUNT
                     ? count(request, deadline)
-                    : page(this::fromStore, request, deadline);
+                    : page(next -> store.view(view -> view.list(next)), request, deadline);
             return new KvList(page, options.consistency(), staleness);
         });
     }
@@ -220,10 +220,6 @@ public final class ListService implements AutoCloseable {
         } else if (deadline != null && deadline.hasPassed()) {
             throw FailureException.late("the list was not ready within the request's timeout");
         }
-    }
-
-    private ListResult fromStore(ListRequest request) {
-        return store.view(view -> view.list(request));
     }
 
     /** @throws FailureException when that revision is compacted or in the future */

@@ -2,7 +2,6 @@ package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
-import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
@@ -203,9 +202,8 @@ public final class LockService implements AutoCloseable {
          * Whether access was denied. That can happen to a queued request, if its lease has gained other records since.
          */
         private static boolean isRefusal(@Nullable Throwable failure) {
-            return failure != null
-                    && Threads.unwrap(failure) instanceof FailureException e
-                    && (e.failure() instanceof Failure.Forbidden || e.failure() instanceof Failure.Unauthenticated);
+            Failure why = failure == null ? null : Failure.of(failure);
+            return why instanceof Failure.Forbidden || why instanceof Failure.Unauthenticated;
         }
     }
 

@@ -124,7 +124,7 @@ final class ReturningWrites {
                 .filter(operation -> operation.returnsRecords() && !(operation instanceof Operation.Nested))
                 .map(ReturningWrites::asRead)
                 .toList();
-        return new Command.Transaction(List.of(), reads, List.of(), write.responseFormat());
+        return new Command.Transaction(List.of(), reads, List.of(), write.responseFormat(), 0);
     }
 
     private static Operation asRead(Operation operation) {

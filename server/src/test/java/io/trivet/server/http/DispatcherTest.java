@@ -28,11 +28,11 @@ class DispatcherTest {
         int port = FreePorts.one();
         String address = "127.0.0.1:" + port;
         NodeConfig config = ConfigLoader.load(null, List.of("http.listen=" + address, "members[0].http=" + address));
-        try (IoThreads threads = IoThreads.start("test-clients", 1)) {
+        try (IoThreads threads = IoThreads.start("test-clients", 1, () -> false)) {
             HttpServer server = new HttpServer(
                     SystemScheduler.INSTANCE,
                     config,
-                    new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.of(config)),
+                    new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.of(config, 1)),
                     threads,
                     null,
                     null,

@@ -61,6 +61,9 @@ public final class TransactionInHalves {
                             record.version(),
                             0,
                             record.modifiedMillis(),
+                            null,
+                            0,
+                            null,
                             record.contentType(),
                             record.value())));
         }

@@ -43,18 +43,6 @@ public record Token(
 
     static final int FIXED_BYTES = 128;
 
-    /** Creates a token that is not a user. */
-    public Token(
-            String id,
-            String name,
-            byte[] hash,
-            List<Permission> allow,
-            long version,
-            String ttl,
-            @Nullable ExpiryTime expiry) {
-        this(id, name, hash, allow, version, ttl, expiry, null, null);
-    }
-
     /** Creates a token that is a user. */
     public Token(String id, String name, byte[] hash, Login login, long version) {
         this(id, name, hash, List.of(), version, "", null, null, login);

@@ -92,7 +92,7 @@ final class BackupReader implements AutoCloseable {
     }
 
     private String manifestText() {
-        byte[] last = ManifestText.DIGEST.getBytes(StandardCharsets.US_ASCII);
+
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         byte[] line;
         do {
@@ -101,13 +101,8 @@ final class BackupReader implements AutoCloseable {
             if (text.size() > MAX_MANIFEST_BYTES) {
                 throw corrupt("its manifest has no end");
             }
-        } while (!startsWith(line, last));
+        } while (!new String(line, StandardCharsets.ISO_8859_1).startsWith(ManifestText.DIGEST));
         return utf8(text.toByteArray());
-    }
-
-    private static boolean startsWith(byte[] line, byte[] label) {
-        return line.length >= label.length
-                && ByteBuffer.wrap(line, 0, label.length).equals(ByteBuffer.wrap(label));
     }
 
     /** Reads up to and including the next newline. */

@@ -111,7 +111,7 @@ public final class ByteReader {
     }
 
     /** Reads an enum constant by its ordinal. */
-    <T> T constant(T[] constants) {
+    public <T> T constant(T[] constants) {
         int ordinal = unsignedByte();
         check(ordinal < constants.length, "a constant of number ", ordinal);
         return constants[ordinal];

@@ -156,18 +156,9 @@ public sealed interface Command {
             Valid.counters(historyBytes);
         }
 
-        /** Creates a transaction that is not large. */
-        public Transaction(
-                List<Comparison> compare,
-                List<Operation> then,
-                List<Operation> otherwise,
-                ResponseFormat responseFormat) {
-            this(compare, then, otherwise, responseFormat, 0);
-        }
-
-        /** Creates a transaction whose response is in JSON. */
+        /** Creates a transaction that is not large, and whose response is in JSON. */
         public Transaction(List<Comparison> compare, List<Operation> then, List<Operation> otherwise) {
-            this(compare, then, otherwise, ResponseFormat.JSON);
+            this(compare, then, otherwise, ResponseFormat.JSON, 0);
         }
 
         @Override

@@ -61,9 +61,6 @@ public final class Level {
     /** {@link Command.TakeOver}, which raises a store of any lower level to this one. */
     public static final int TAKEOVER = 7;
 
-    /** Members ask each other for their metrics. */
-    public static final int MEMBER_METRICS = 7;
-
     /** {@link Command.Check} compares replicas, and a checkpoint has digests only of intact files. */
     public static final int REPLICA_CHECKS = 8;
 
@@ -79,9 +76,6 @@ public final class Level {
     /** A watch can start at the first revision after a restore or takeover. */
     public static final int WATCH_AFTER_RESTORE = 8;
 
-    /** A member that has lost its data directory can rejoin without an operator. */
-    public static final int REJOINS = 9;
-
     /** A token can have {@link Permission.Access#BACKUP}. */
     public static final int BACKUP_PERMISSION = 9;
 
@@ -90,9 +84,6 @@ public final class Level {
 
     /** A {@link MigrationStep.Abort} that deletes records takes a revision. */
     public static final int ABORT_REVISION = 9;
-
-    /** Requests to change the members or the leader name the client's token, and can change an HTTP address. */
-    public static final int ADMIN_REQUESTS = 10;
 
     /** The store tells automatic compactions from those of clients, so a quiet watch can resume after one. */
     public static final int AUTOMATIC_COMPACTION = 10;

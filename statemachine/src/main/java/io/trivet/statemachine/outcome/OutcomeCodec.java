@@ -154,12 +154,7 @@ public final class OutcomeCodec {
             case TRANSACTED ->
                 new Outcome.Transacted(
                         in.counter(), in.bool(), in.list(OperationResult.MIN_BYTES, OperationResult::read));
-            case REJECTED -> {
-                long revision = in.counter();
-                int reason = in.unsignedByte();
-                in.check(reason < Outcome.Reason.values().length, "a reason of number " + reason);
-                yield new Outcome.NotPossible(revision, Outcome.Reason.values()[reason], in.size());
-            }
+            case REJECTED -> new Outcome.NotPossible(in.counter(), in.constant(Outcome.Reason.values()), in.size());
             case REPLAYED -> {
                 long revision = in.counter();
                 Outcome before = outcome(in);

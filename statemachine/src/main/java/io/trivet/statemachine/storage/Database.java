@@ -619,12 +619,7 @@ public final class Database implements RowSource, AutoCloseable {
             return cursor(family, from, before, true);
         }
 
-        /** Opens a cursor from a key on, for a scan of the whole store. It evicts nothing from the block cache. */
-        public Cursor uncachedRows(Family family, byte[] from) {
-            return uncachedRows(family, from, null);
-        }
-
-        /** Opens an uncached cursor that stops before a key; null means no upper bound. */
+        /** Opens a cursor like {@link #rows}, for a scan of the whole store. It evicts nothing from the block cache. */
         public Cursor uncachedRows(Family family, byte[] from, byte @Nullable [] before) {
             return cursor(family, from, before, false);
         }

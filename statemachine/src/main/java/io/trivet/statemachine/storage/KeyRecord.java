@@ -41,23 +41,6 @@ public record KeyRecord(
      */
     public record Holder(byte[] ticket, String ttl) {}
 
-    /** Creates a record that never expires. */
-    public KeyRecord(
-            long modRevision,
-            long createRevision,
-            long version,
-            int ordinal,
-            long modifiedMillis,
-            String contentType,
-            byte[] value) {
-        this(modRevision, createRevision, version, ordinal, modifiedMillis, null, 0, null, contentType, value);
-    }
-
-    public KeyRecord withOrdinal(int other) {
-        return new KeyRecord(
-                modRevision, createRevision, version, other, modifiedMillis, expiry, lease, holder, contentType, value);
-    }
-
     /** Returns a copy with an empty value. */
     public KeyRecord withoutValue() {
         return new KeyRecord(

@@ -80,7 +80,8 @@ public final class UsageScan {
     /** Returns where to continue, or null at the end. */
     private byte @Nullable [] readChanges(View view, byte[] from) {
         byte[] first = Keys.change(Meta.state(view).compactedRevision() + 1, 0);
-        try (Cursor rows = view.uncachedRows(Family.CHANGES, Arrays.compareUnsigned(from, first) < 0 ? first : from)) {
+        try (Cursor rows =
+                view.uncachedRows(Family.CHANGES, Arrays.compareUnsigned(from, first) < 0 ? first : from, null)) {
             for (int read = 0; rows.hasRow(); rows.next()) {
                 if (read >= stepBytes) {
                     return rows.key();

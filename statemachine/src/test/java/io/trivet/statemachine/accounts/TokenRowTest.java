@@ -22,8 +22,8 @@ class TokenRowTest {
         String limit = "00000000000003e8" + "00000000000003e9";
         requireRow(
                 "01" + HEAD + "00000002" + "3173" + "01" + limit + "00000001" + "01" + "00" + "00000001" + "6b",
-                new Token("i", "n", HASH, allow, 5, "1s", new ExpiryTime(1_000, 1_001)));
-        Token timed = new Token("i", "n", HASH, List.of(), 5, "1s", new ExpiryTime(1_000, 1_001));
+                new Token("i", "n", HASH, allow, 5, "1s", new ExpiryTime(1_000, 1_001), null, null));
+        Token timed = new Token("i", "n", HASH, List.of(), 5, "1s", new ExpiryTime(1_000, 1_001), null, null);
         String fields = HEAD + "00000002" + "3173" + "01" + limit + "00000000";
         requireRow("01" + fields, timed.with(new WallDeadline(9, false)));
         requireRow("03" + fields + "0000000000000009", timed.with(new WallDeadline(9, true)));

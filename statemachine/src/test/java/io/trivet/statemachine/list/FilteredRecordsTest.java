@@ -98,6 +98,9 @@ class FilteredRecordsTest {
                             Long.parseLong(parts[4]),
                             0,
                             0,
+                            null,
+                            0,
+                            null,
                             "",
                             bytes(parts[1])));
         }

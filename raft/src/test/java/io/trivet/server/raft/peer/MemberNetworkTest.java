@@ -46,7 +46,7 @@ class MemberNetworkTest {
     @Test
     void when_allThreadsForSnapshotsAreBusy_then_pingsAndVotesAreAnswered() throws Exception {
         Address address = TestMembers.freeAddress();
-        IoThreads clients = IoThreads.start("test-clients", 1);
+        IoThreads clients = IoThreads.start("test-clients", 1, () -> false);
         try (MemberNetwork network = new MemberNetwork(
                 SystemScheduler.INSTANCE,
                 TestMembers.config("n1", address),
@@ -80,7 +80,7 @@ class MemberNetworkTest {
     @Test
     void when_theGuardsAreNotInstalled_then_noMemberIsAskedForItsVote() throws Exception {
         Address trusted = new Address("127.0.0.1", 1);
-        try (IoThreads clients = IoThreads.start("test-clients", 1);
+        try (IoThreads clients = IoThreads.start("test-clients", 1, () -> false);
                 MemberNetwork network = new MemberNetwork(
                         SystemScheduler.INSTANCE,
                         ConfigLoader.load(null, List.of()),

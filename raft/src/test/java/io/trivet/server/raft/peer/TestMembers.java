@@ -28,7 +28,7 @@ import java.util.function.Function;
 public final class TestMembers implements AutoCloseable {
     static final int MAX_UNCONNECTED = 10;
 
-    final IoThreads threads = IoThreads.start("test-members", 1);
+    final IoThreads threads = IoThreads.start("test-members", 1, () -> false);
     final IdentityCheck check = check("asking", new Address("127.0.0.1", 1));
     final PeerConnections connections =
             new PeerConnections(SystemScheduler.INSTANCE, threads, null, MemberHandshake.with(check, anyName()));

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class LogTailTest {
 
     private static final TokenVersion VERSION = new TokenVersion("t", 5);
-    private static final Token TOKEN = new Token("t", "t", new byte[32], List.of(), 5, "1s", ExpiryTime.from(0, 1_000));
+    private static final Token TOKEN =
+            new Token("t", "t", new byte[32], List.of(), 5, "1s", ExpiryTime.from(0, 1_000), null, null);
     private static final Accounts WITH =
             new Accounts(new TreeMap<>(Map.of("t", TOKEN)), Map.of(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
 

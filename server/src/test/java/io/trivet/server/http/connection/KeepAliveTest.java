@@ -23,7 +23,7 @@ class KeepAliveTest {
     @Test
     void when_aClientIsProbed_then_itsMachineMayBeSilentForThreeSeconds() throws Exception {
         CompletableFuture<StreamConnection> accepted = new CompletableFuture<>();
-        try (IoThreads threads = IoThreads.start("test", 1);
+        try (IoThreads threads = IoThreads.start("test", 1, () -> false);
                 AcceptingChannel<StreamConnection> listener = threads.listen(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         OptionMap.EMPTY,

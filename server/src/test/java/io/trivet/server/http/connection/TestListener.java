@@ -25,7 +25,7 @@ public final class TestListener implements AutoCloseable {
     public final NodeMemory memory = new NodeMemory(SystemScheduler.INSTANCE, MemoryBudget.ofHeap(115 << 20));
     public final InetSocketAddress address;
 
-    private final IoThreads threads = IoThreads.start("test", 1);
+    private final IoThreads threads = IoThreads.start("test", 1, () -> false);
 
     public TestListener(@Nullable TlsConnections tls, HttpHandler handler) throws Exception {
         HttpOpenListener undertow = new HttpOpenListener(

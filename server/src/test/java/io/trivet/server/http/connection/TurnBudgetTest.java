@@ -26,7 +26,7 @@ class TurnBudgetTest {
     @Test
     void when_eachLongBodyLeavesASlowTask_then_socketsAreServedBetweenThem() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        try (IoThreads threads = IoThreads.start("test", 1)) {
+        try (IoThreads threads = IoThreads.start("test", 1, () -> false)) {
             XnioIoThread thread = threads.worker().getIoThread();
             StreamSinkChannel socket = thread.createHalfDuplexPipe().getRightSide();
             socket.getWriteSetter().set(ready -> {
