@@ -1,10 +1,9 @@
 package io.trivet.server.cli;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Iterators;
-import io.trivet.client.http.Call;
-import io.trivet.client.http.CallResult;
-import io.trivet.client.http.Transport;
+import io.trivet.client.TrivetClient;
+import io.trivet.client.TrivetException;
+import io.trivet.client.admin.Permission;
 import io.trivet.server.Host;
 import io.trivet.server.Supervisor;
 import io.trivet.server.cli.cluster.ClusterException;
@@ -20,10 +19,10 @@ import io.trivet.server.embed.Ports;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import javax.net.SocketFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,26 +84,23 @@ final class TrainingCommand implements Callable<Integer> {
     }
 
     private void run(List<URI> addresses, SocketFactory tls) throws Exception {
-        URI guarded = addresses.get(GUARDED);
-        byte[] created =
-                use("POST", guarded, "/v1/auth/tokens", "{\"allow\":[{\"access\":\"write\",\"prefix\":\"\"}]}");
-        String token = new ObjectMapper().readTree(created).required("token").asText();
-        Iterator<String> leaders = Iterators.cycle(NODES);
-        Callable<?> transfer = () -> use("POST", guarded, "/v1/cluster/leader", "{\"to\":\"" + leaders.next() + "\"}");
-        transfer.call(); // this one may lead already, but the next does not
-        new Load(addresses, tls, token).run(Duration.ofSeconds(seconds), transfer);
-        useClient(addresses.get(0));
+        try (TrivetClient client = TrivetClient.builder(addresses.get(GUARDED).toString())
+                .token(rootToken)
+                .timeout(TIMEOUT)
+                .build()) {
+            String token = retried(() -> client.createToken("training", Permission.writePrefix("")))
+                    .secret();
+            Iterator<String> leaders = Iterators.cycle(NODES);
+            Callable<?> transfer = () -> retried(Executors.callable(() -> client.transferLeadership(leaders.next())));
+            transfer.call(); // this one may lead already, but the next does not
+            new Load(addresses, tls, token).run(Duration.ofSeconds(seconds), transfer);
+            client.put("training", "some text");
+            client.backup(OutputStream.nullOutputStream());
+        }
         String node = addresses.get(0).getAuthority();
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
         Main.run(nowhere, nowhere, "status", "--endpoint", node); // the tools start more quickly too
         trainCommands(node);
-    }
-
-    /** Loads the classes of the client, which the tools use, and those for a backup. */
-    private void useClient(URI node) throws Exception {
-        use("GET", node, "/readyz", "");
-        use("PUT", node, "/v1/kv/training", "some text");
-        use("GET", node, "/v1/snapshot", "");
     }
 
     /**
@@ -122,23 +119,15 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    /**
-     * Retries a request until it succeeds, and returns the body: on a slow machine there may be an election at any
-     * moment.
-     */
-    private byte[] use(String method, URI node, String path, String body) throws Exception {
-        Call call = new Call(Call.Kind.REPEATABLE_WRITE, method, path, TIMEOUT)
-                .withoutTimeoutParameter()
-                .body(body.getBytes(StandardCharsets.UTF_8));
+    /** The client does not repeat such a change. On a slow machine there may be an election at any moment. */
+    private static <T> T retried(Callable<T> change) throws Exception {
         PollTimeout timeout = new PollTimeout(TIMEOUT);
-        try (Transport transport = new Transport(List.of(node), null, TIMEOUT, () -> rootToken, true, false)) {
-            while (true) {
-                CallResult response = transport.send(call).get();
-                if (response.status() / 100 == 2) {
-                    return response.body();
-                } else if (!timeout.pause()) {
-                    throw new ClusterException(
-                            method + " " + path + " is not served within " + TIMEOUT.toSeconds() + " s");
+        while (true) {
+            try {
+                return change.call();
+            } catch (TrivetException e) {
+                if (!timeout.pause()) {
+                    throw e;
                 }
             }
         }
