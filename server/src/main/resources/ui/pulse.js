@@ -26,7 +26,7 @@ export async function beat() {
     tell()
   }, LATE_MILLIS)
   try {
-    state.cluster = { node: 'this node', alerts: [], ...await get('v1/cluster') } // behind a proxy, a node of 0.4 may answer
+    state.cluster = await get('v1/cluster')
     state.time = Date.now()
     state.problem = null
   } catch (problem) {

@@ -14,15 +14,12 @@ export const isUrgent = alert => alert.severity === 'critical' || (alert.firing 
 
 const answers = member => member.role !== 'unreachable'
 
-/** Nodes of 0.4 do not tell it. */
-const votes = member => member.votes ?? (!member.observer && member.role !== 'learner')
-
 /** Such a member takes no writes, but does not block them either. */
 const waitsForSpace = member => member.shortage && member.total_bytes
 
 /** Returns a `mood`, a `title`, and a `text` about writes and further failures. */
 export function verdictOf({ node, leader, members, alerts }) {
-  const voters = members.filter(votes)
+  const voters = members.filter(member => member.votes)
   const majority = Math.floor(voters.length / 2) + 1
   const working = voters.filter(member => answers(member) && !waitsForSpace(member)).length
   const spare = working - majority
