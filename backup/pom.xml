@@ -19,6 +19,14 @@
       <groupId>io.trivet</groupId>
       <artifactId>trivet-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-lang3</artifactId>
+    </dependency>
     <!-- The module cli keeps these three off the class path of a node. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
