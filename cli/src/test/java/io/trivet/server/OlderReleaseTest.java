@@ -106,8 +106,8 @@ class OlderReleaseTest {
     void when_theLevelIsHeld_then_eventIdsAreOnlyRevisions() throws Exception {
         try (TestNode node = held()) {
             assertEquals(201, node.status("PUT", "/v1/kv/later", "x"));
-            String events = node.send("GET", "/v1/watch?key=later&from=189&limit=1", "")
-                    .body();
+            String events =
+                    node.send("GET", "/v1/watch?key=later&from=189&limit=1", "").body();
             assertTrue(events.contains("id: 189\n") && !events.contains("@"), events);
         }
     }

@@ -715,9 +715,7 @@ public final class AsyncTrivetClient {
 
     private static Optional<Duration> staleness(CallResult response) {
         String age = response.headers().firstValue("Kv-Staleness").orElse("");
-        return age.matches("[0-9]{1,18}ms")
-                ? Optional.of(Duration.ofMillis(Long.parseLong(age.replace("ms", ""))))
-                : Optional.empty();
+        return Optional.of(age).filter(known -> known.matches("[0-9]{1,18}ms")).map(Json::millis);
     }
 
     private <T> CompletableFuture<T> backup(

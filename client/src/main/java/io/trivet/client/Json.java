@@ -154,9 +154,7 @@ final class Json {
     }
 
     static List<KeyValue> records(JsonNode list) {
-        List<KeyValue> records = new ArrayList<>();
-        list.forEach(item -> records.add(record(item)));
-        return List.copyOf(records);
+        return AdminJson.all(list, Json::record);
     }
 
     static @Nullable Instant instant(@Nullable String text) {

@@ -1,6 +1,7 @@
 package io.trivet.client;
 
 import io.trivet.client.http.BearerToken;
+import io.trivet.client.http.SystemClock;
 import io.trivet.client.http.Transport;
 import java.net.URI;
 import java.time.Duration;
@@ -127,6 +128,7 @@ public final class TrivetClientBuilder {
         if (!isInOrder) {
             Collections.shuffle(order);
         }
-        return new TrivetClient(new Transport(order, tls, connectTimeout, token, repeats, failsFast), timeout);
+        return new TrivetClient(
+                new Transport(order, tls, connectTimeout, token, repeats, failsFast, new SystemClock()), timeout);
     }
 }

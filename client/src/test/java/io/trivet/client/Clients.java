@@ -1,5 +1,6 @@
 package io.trivet.client;
 
+import io.trivet.client.http.SystemClock;
 import io.trivet.client.http.Transport;
 import java.net.URI;
 import java.time.Duration;
@@ -16,6 +17,7 @@ final class Clients {
 
     static TrivetClient of(Duration timeout, URI... nodes) {
         return new TrivetClient(
-                new Transport(List.of(nodes), null, Duration.ofSeconds(2), () -> "", true, false), timeout);
+                new Transport(List.of(nodes), null, Duration.ofSeconds(2), () -> "", true, false, new SystemClock()),
+                timeout);
     }
 }

@@ -58,7 +58,8 @@ class InterruptedRemovalTest extends ChangingCluster {
 
     @Test
     void when_theLeavingVoterHasAppliedItsRemoval_then_itStaysUntilItsVoteIsTaken() throws Exception {
-        try (Store store = Store.open(folder.resolve("n2/store"), clusterId, StoreOptions.DEFAULTS)) {
+        try (Store store =
+                Store.open(folder.resolve("n2/store"), clusterId, new StoreOptions(1 << 20, 1 << 20, 32 << 20))) {
             Membership before = store.membership();
             Membership after = new Membership(
                     before.index(),

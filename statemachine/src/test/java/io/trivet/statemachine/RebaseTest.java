@@ -98,7 +98,7 @@ class RebaseTest {
         Path a = checkpoint("a");
         Path b = checkpoint("b");
         RestoredStore.rebase(a, "new", BUMP, Rows.SMALL);
-        RestoredStore.rebase(b, "new", BUMP, StoreOptions.DEFAULTS);
+        RestoredStore.rebase(b, "new", BUMP, new StoreOptions(1 << 20, 1 << 20, 32 << 20));
         assertArrayEquals(digest(a, "new"), digest(b, "new"));
     }
 

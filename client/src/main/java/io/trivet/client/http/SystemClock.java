@@ -5,15 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** The machine's monotonic clock, with one thread for the timers. */
-final class SystemClock implements Clock {
+public final class SystemClock implements Clock {
     private final ScheduledThreadPoolExecutor timers;
 
-    SystemClock(ThreadFactory threads) {
-        timers = new ScheduledThreadPoolExecutor(1, threads);
+    public SystemClock() {
+        timers = new ScheduledThreadPoolExecutor(1, ClientThreads.named("timer"));
         timers.setRemoveOnCancelPolicy(true);
     }
 

@@ -70,18 +70,8 @@ public final class Transport implements AutoCloseable {
      * @param token for each request; empty for none
      * @param repeats whether a failed call may be retried
      * @param failsFast whether a call fails as soon as every node refuses connections
+     * @param clock is stopped when the transport is closed
      */
-    public Transport(
-            List<URI> nodes,
-            @Nullable SSLContext tls,
-            Duration connectTimeout,
-            Supplier<String> token,
-            boolean repeats,
-            boolean failsFast) {
-        this(nodes, tls, connectTimeout, token, repeats, failsFast, new SystemClock(ClientThreads.named("timer")));
-    }
-
-    /** Creates a transport with another clock, which is stopped when the transport is closed. */
     public Transport(
             List<URI> nodes,
             @Nullable SSLContext tls,

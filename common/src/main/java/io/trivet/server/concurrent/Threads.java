@@ -1,5 +1,6 @@
 package io.trivet.server.concurrent;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -52,7 +53,16 @@ public final class Threads {
         }
     }
 
-    /** The failure of a future without the wrapper that {@link java.util.concurrent.CompletableFuture} adds. */
+    /** Waits for a future, and throws its unchecked exception itself. */
+    public static <T> T join(CompletableFuture<T> future) {
+        try {
+            return future.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** The failure of a future without the wrapper that {@link CompletableFuture} adds. */
     public static Throwable unwrap(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

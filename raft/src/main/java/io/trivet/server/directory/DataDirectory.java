@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.IOConsumer;
+import org.apache.commons.io.function.IOFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,17 +131,13 @@ public final class DataDirectory implements AutoCloseable {
                 : ofAnyNode(root, DataDirectory::lockForReading);
     }
 
-    private static DataDirectory ofAnyNode(Path root, Locking locking) {
+    private static DataDirectory ofAnyNode(Path root, IOFunction<Path, @Nullable FileChannel> locking) {
         Path directory = root.toAbsolutePath().normalize();
         if (Files.notExists(DataFiles.identity(directory))) {
             throw Reason.UNUSABLE_DIRECTORY.because(directory + " is no node's data directory: it has no "
                     + DataFiles.IDENTITY + "; name the right one, or move what is there elsewhere");
         }
         return opened(directory, null, locking, opened -> {});
-    }
-
-    private interface Locking {
-        @Nullable FileChannel lock(Path root) throws IOException;
     }
 
     private static DataDirectory locked(NodeConfig config, IOConsumer<DataDirectory> check) {
@@ -153,13 +150,16 @@ public final class DataDirectory implements AutoCloseable {
 
     /** @param expected the node that the directory must belong to, unless it is unused; null for any node */
     private static DataDirectory opened(
-            Path root, @Nullable NodeIdentity expected, Locking locking, IOConsumer<DataDirectory> check) {
+            Path root,
+            @Nullable NodeIdentity expected,
+            IOFunction<Path, @Nullable FileChannel> locking,
+            IOConsumer<DataDirectory> check) {
         if (Files.isRegularFile(root)) {
             throw Reason.UNUSABLE_DIRECTORY.because(root + " is a file, and no data directory");
         }
         FileChannel lockFile = null;
         try {
-            lockFile = locking.lock(root);
+            lockFile = locking.apply(root);
             NodeIdentity found = identity(root, expected);
             if (found == null) {
                 String data = DirectoryContent.of(root).get(0).getFileName().toString();

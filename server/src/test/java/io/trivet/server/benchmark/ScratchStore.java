@@ -32,7 +32,8 @@ final class ScratchStore implements AutoCloseable {
 
     private ScratchStore(Path folder) {
         this.folder = folder;
-        this.store = Store.open(folder.resolve("store"), "benchmark", StoreOptions.DEFAULTS);
+        this.store = Store.open(
+                folder.resolve("store"), "benchmark", new StoreOptions(48 << 20, 48 << 20, 64 << 20, 32 << 20, 512));
     }
 
     /** A store with so many keys, numbered from 0, in its files. */

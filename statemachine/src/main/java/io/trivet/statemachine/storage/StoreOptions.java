@@ -14,9 +14,6 @@ public record StoreOptions(
         long blockCacheBytes, long rowCacheBytes, long valueCacheBytes, long writeBufferBytes, int openFiles) {
     private static final int OPEN_FILES = 512;
 
-    public static final StoreOptions DEFAULTS =
-            new StoreOptions(48L << 20, 48L << 20, 64L << 20, 32L << 20, OPEN_FILES);
-
     public StoreOptions {
         if (blockCacheBytes <= 0
                 || rowCacheBytes <= 0

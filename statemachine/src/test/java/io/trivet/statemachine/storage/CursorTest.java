@@ -35,7 +35,7 @@ class CursorTest {
     void when_rowsComeAndGo_then_cursorsFindThoseThatAreThere() throws Exception {
         long seed = Long.getLong("trivet.seed", ThreadLocalRandom.current().nextLong(1_000_000_000));
         ExecutorService threads = Executors.newFixedThreadPool(2);
-        try (Database database = Database.create(folder.resolve("db"), StoreOptions.DEFAULTS)) {
+        try (Database database = Database.create(folder.resolve("db"), new StoreOptions(1 << 20, 1 << 20, 32 << 20))) {
             Future<?> writes = threads.submit(() -> write(database, new Random(seed)));
             Future<?> reads = threads.submit(() -> {
                 for (Random random = new Random(seed + 1); !writes.isDone(); ) {
@@ -123,7 +123,7 @@ class CursorTest {
     /** Deleted rows that no cursor has seen yet make the quick scan give up in the middle of a skip. */
     @Test
     void when_rowsAreSkipped_then_thoseBehindManyDeletedOnesCountToo() {
-        try (Database database = Database.create(folder.resolve("db"), StoreOptions.DEFAULTS);
+        try (Database database = Database.create(folder.resolve("db"), new StoreOptions(1 << 20, 1 << 20, 32 << 20));
                 Batch batch = database.batch()) {
             for (int key = 0; key < KEYS; key++) {
                 batch.put(Family.LATEST, key(key), key(key));

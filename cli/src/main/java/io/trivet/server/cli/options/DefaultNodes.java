@@ -2,9 +2,7 @@ package io.trivet.server.cli.options;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.trivet.client.http.Call;
 import io.trivet.client.http.CallResult;
-import io.trivet.client.http.Transport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -170,12 +168,6 @@ final class DefaultNodes {
     }
 
     private static CompletableFuture<Port> ask(URI url, String token) {
-        Transport transport = new Transport(List.of(url), null, TIMEOUT, () -> token, false, true);
-        return transport
-                .send(new Call(Call.Kind.READ, "GET", "/v1/cluster", TIMEOUT)
-                        .preparedIn(TIMEOUT)
-                        .withoutTimeoutParameter())
-                .whenComplete((response, failure) -> transport.close())
-                .thenApply(Port::new);
+        return Endpoints.get(url, null, token, "/v1/cluster", TIMEOUT).thenApply(Port::new);
     }
 }

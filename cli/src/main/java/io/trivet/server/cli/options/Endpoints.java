@@ -6,6 +6,7 @@ import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.CallResult;
+import io.trivet.client.http.SystemClock;
 import io.trivet.client.http.Transport;
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.ConfigException;
@@ -254,8 +255,12 @@ public final class Endpoints {
      * call.
      */
     public CompletableFuture<CallResult> get(URI node, String path, Duration timeout) {
-        String token = token();
-        Transport transport = new Transport(List.of(node), tls(), timeout, () -> token, false, true);
+        return get(node, tls(), token(), path, timeout);
+    }
+
+    static CompletableFuture<CallResult> get(
+            URI node, @Nullable SSLContext tls, String token, String path, Duration timeout) {
+        Transport transport = new Transport(List.of(node), tls, timeout, () -> token, false, true, new SystemClock());
         CompletableFuture<CallResult> response = transport.send(new Call(Call.Kind.READ, "GET", path, timeout)
                 .preparedIn(timeout)
                 .withoutTimeoutParameter());
@@ -266,7 +271,7 @@ public final class Endpoints {
     /** Opens a transport to all nodes, for a call that the client has no method for. */
     public Transport transport(Duration connectTimeout) throws ConfigException {
         String token = token();
-        return new Transport(all(), tls(), connectTimeout, () -> token, true, true);
+        return new Transport(all(), tls(), connectTimeout, () -> token, true, true, new SystemClock());
     }
 
     /** Like {@link #connect()}, but tries the node that sent a status first, and then the other members. */

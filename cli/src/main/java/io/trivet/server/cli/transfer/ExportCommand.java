@@ -1,7 +1,5 @@
 package io.trivet.server.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.KeyValue;
 import io.trivet.client.Keys;
@@ -16,18 +14,17 @@ import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.records.KeyValueJson;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,7 +40,6 @@ import picocli.CommandLine.Parameters;
 public final class ExportCommand extends RecordCommand {
     private static final int PAGE = 1000;
     private static final long PAGE_BYTES = 8 << 20;
-    private static final JsonFactory JSON = new JsonFactory();
 
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
     private String prefix = "";
@@ -98,7 +94,7 @@ public final class ExportCommand extends RecordCommand {
         boolean hasBegun = false;
         try {
             Range range = prefix.isEmpty() ? Range.all() : Range.prefix(prefix);
-            Page.WithLocks listed = await(client.async().listWithLocks(range, options -> {
+            Page.WithLocks listed = Threads.join(client.async().listWithLocks(range, options -> {
                 options.limit(PAGE);
                 if (revision != null) {
                     options.revision(revision);
@@ -116,7 +112,7 @@ public final class ExportCommand extends RecordCommand {
                 if (!listed.page().hasMore()) {
                     break;
                 }
-                listed = await(client.async().nextWithLocks(listed.page()));
+                listed = Threads.join(client.async().nextWithLocks(listed.page()));
             }
             end(listed.page().revision(), count);
             return ExitCode.OK;
@@ -128,14 +124,6 @@ public final class ExportCommand extends RecordCommand {
                     "the export took so long that the cluster has compacted its revision. Write it to a file on a fast disk,"
                             + " a prefix at a time, or have nodes remember more, with retention.min_age");
             return ExitCode.CLUSTER;
-        }
-    }
-
-    private static <T> T await(CompletableFuture<T> call) {
-        try {
-            return call.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 
@@ -161,7 +149,9 @@ public final class ExportCommand extends RecordCommand {
                 }
                 for (ListResult.Entry entry : page.entries()) {
                     if (entry instanceof ListResult.Item item && item.record().modRevision() > changedAfter) {
-                        terminal.printJson(json(item, clusterMillis));
+                        byte[] line = Json.line(
+                                json -> RecordJson.write(json, item.key(), item.record(), true, clusterMillis));
+                        terminal.printJson(new String(line, StandardCharsets.UTF_8).strip());
                         count++;
                     }
                 }
@@ -172,14 +162,6 @@ public final class ExportCommand extends RecordCommand {
                 request = request.rest(page);
             }
         }
-    }
-
-    private static String json(ListResult.Item item, long clusterMillis) throws IOException {
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            RecordJson.write(json, item.key(), item.record(), true, clusterMillis);
-        }
-        return text.toString(StandardCharsets.UTF_8);
     }
 
     private void end(long atRevision, long count) throws IOException {

@@ -3,6 +3,7 @@ package io.trivet.server.cli.usage;
 import io.trivet.client.Keys;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.service.usage.UsageReport;
+import io.trivet.server.text.Durations;
 import io.trivet.server.text.Sizes;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.usage.Usage;
@@ -77,7 +78,7 @@ final class UsageText {
             lines.add("They count only the keys that this token may read.");
         }
         if (retention != null && usage.historyRevision() > 0) {
-            String age = retention.minAge().toString().substring("PT".length()).toLowerCase(Locale.ROOT);
+            String age = Durations.format(retention.minAge());
             String revisions = retention.revisionsLeft() == 0
                     ? ""
                     : "after " + retention.revisionsLeft() + " more revisions (retention.revisions), ";

@@ -2,6 +2,7 @@ package io.trivet.server.raft.join;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.directory.Incarnation;
@@ -27,8 +28,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -88,7 +87,7 @@ public final class ClusterJoin {
         Members members = new Members(store, incarnation, self.instance(), config);
         rules.requireAddress(members.current());
         if (self.incarnation() != null) {
-            await(new ReleaseCheck(scheduler, config.nodeId(), transport).run(store, members));
+            Threads.join(new ReleaseCheck(scheduler, config.nodeId(), transport).run(store, members));
         }
         compareLists(config, members);
         return members;
@@ -110,14 +109,6 @@ public final class ClusterJoin {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> checked) {
-        try {
-            return checked.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof Refusal refusal ? refusal : e;
-        }
-    }
-
     /** Waits until this node forms or joins a cluster, and returns its identity as a member, which is not on disk yet. */
     public static NodeIdentity await(
             Scheduler scheduler,
@@ -132,7 +123,7 @@ public final class ClusterJoin {
         RepeatFilter log = new RepeatFilter();
         AtomicReference<String> refusal = new AtomicReference<>("");
         while (true) {
-            Responses<NodeConfig.Member, Introduction> found = await(releases.introductions(config.members()));
+            Responses<NodeConfig.Member, Introduction> found = Threads.join(releases.introductions(config.members()));
             Collection<Introduction> introductions = found.received().values();
             order.setGivenToAnother(introductions.stream().anyMatch(other -> JoinRules.followsOrder(config, other)));
             JoinRules rules = new JoinRules(config, directory.identity().at(Instant.now()), directory.root());
