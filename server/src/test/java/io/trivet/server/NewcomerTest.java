@@ -12,6 +12,7 @@ import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.raft.peer.AdminRequest;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
+import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.TestMembers;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenVersion;
@@ -109,14 +110,18 @@ class NewcomerTest extends ChangingCluster {
         try (TestMembers member = new TestMembers()) {
             member.transport.admitted(leader.incarnation().groupId(clusterId));
             Deadline deadline = Deadline.after(Duration.ofSeconds(30), SystemScheduler.INSTANCE);
-            BiFunction<Kind, byte[], String> refusal = (kind, body) -> member.transport
+            BiFunction<Kind, byte[], PeerResponse> response = (kind, body) -> member.transport
                     .ask(cluster.member("n1").raft(), kind, body, deadline)
-                    .join()
-                    .reason();
+                    .join();
             for (Kind kind : List.of(Kind.REMOVE_MEMBER, Kind.PROMOTE_MEMBER, Kind.TRANSFER)) {
                 AdminRequest revoked = AdminRequest.of(kind, new TokenVersion("revoked", 1), "n2");
-                assertEquals("TOKEN_CHANGED", refusal.apply(kind, revoked.body()));
-                assertEquals("TOKEN_CHANGED", refusal.apply(Kind.ADMINISTER, PeerCodec.encode(revoked)));
+                assertEquals(
+                        PeerResponse.Result.REFUSED,
+                        response.apply(kind, revoked.body()).result());
+                assertEquals(
+                        "TOKEN_CHANGED",
+                        response.apply(Kind.ADMINISTER, PeerCodec.encode(revoked))
+                                .reason());
             }
         }
 

@@ -180,7 +180,7 @@ public final class RaftStart {
 
         QueueMetrics queueMetrics = new QueueMetrics(metrics);
         sender = new RaftSender(context, store, clock, queueMetrics);
-        level = new ClusterLevel(scheduler, store, leadership, context.probe(), sender);
+        level = new ClusterLevel(scheduler, store, leadership, context.probe()::ask, sender);
         writes = new WriteQueue(
                 scheduler,
                 timer,

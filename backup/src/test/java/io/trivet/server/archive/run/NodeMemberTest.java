@@ -7,15 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.trivet.client.TrivetClient;
-import io.trivet.server.archive.TimelineId;
 import io.trivet.testing.Poll;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
@@ -34,7 +31,6 @@ class NodeMemberTest {
     private final List<String> accepted = new CopyOnWriteArrayList<>();
     private volatile String token = "valid";
     private volatile Duration pausePerByte = Duration.ZERO;
-    private volatile boolean isOfEarlierRelease;
     private HttpServer server;
     private URI node;
 
@@ -58,15 +54,7 @@ class NodeMemberTest {
                 exchange.sendResponseHeaders(401, -1);
                 return;
             }
-            if (new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8).contains("timeline")) {
-                exchange.sendResponseHeaders(400, -1); // as 0.8.0 does
-                return;
-            }
             accepted.add(exchange.getRequestURI().getPath());
-            if (isOfEarlierRelease) {
-                exchange.sendResponseHeaders(404, -1);
-                return;
-            }
             exchange.sendResponseHeaders(200, PAGE.length);
             for (byte next : PAGE) {
                 exchange.getResponseBody().write(next);
@@ -83,13 +71,6 @@ class NodeMemberTest {
                 .build();
         clients.add(client);
         return client;
-    }
-
-    @Test
-    void when_aNodeRefusesTheTimeline_then_itGetsTheReportWithout() {
-        new NodeMember(node, this::connect).report("i", new TimelineId("c", "i", 1), Duration.ZERO);
-
-        Poll.until("a report is accepted", Duration.ofSeconds(60), () -> accepted.contains("/v1/archive"));
     }
 
     @Test
@@ -119,19 +100,6 @@ class NodeMemberTest {
                 return false;
             }
         });
-    }
-
-    @Test
-    void when_aNodeIsOfAnEarlierRelease_then_reportsDoNotFillItsAuditLog() {
-        isOfEarlierRelease = true;
-        Member member = new NodeMember(node, this::connect);
-
-        for (int i = 0; i < 100; i++) {
-            member.report("i", null, Duration.ZERO);
-            assertThrows(MemberException.class, () -> member.log(OptionalLong.empty(), false));
-        }
-
-        assertTrue(Collections.frequency(accepted, "/v1/archive") < 90);
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class ClusterAdmin {
                 context.drain(),
                 proposer,
                 thread);
-        changes = new MemberChanges(members, level, voters, context.probe(), thread);
+        changes = new MemberChanges(members, level, voters, context.probe()::ask, thread);
         transfer = new LeadershipTransfer(context.node(), context.raftState(), context.drain(), thread);
         router = new AdminRouter(context, store, changes, transfer);
     }

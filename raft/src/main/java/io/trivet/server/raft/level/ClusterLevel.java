@@ -5,12 +5,12 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.leader.Proposer;
 import io.trivet.server.raft.peer.ClusterStatus;
-import io.trivet.server.raft.status.ClusterProbe;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,15 +29,10 @@ public final class ClusterLevel {
     /** The timeout of a raise. It fails sooner if this node stops leading. */
     private static final Duration RAISE_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Asks all members for their status: {@link ClusterProbe} in a node. Never fails. */
-    public interface Probe {
-        CompletableFuture<ClusterStatus> ask();
-    }
-
     private final Scheduler scheduler;
     private final Store store;
     private final Leadership leadership;
-    private final Probe members;
+    private final Supplier<CompletableFuture<ClusterStatus>> members;
     private final Proposer proposer;
     private final RequirementUpdate requirement;
 
@@ -46,8 +41,13 @@ public final class ClusterLevel {
     /** Whether the running check has begun below the floor. */
     private volatile boolean holdsWrites;
 
-    /** @param store has the cluster's level */
-    public ClusterLevel(Scheduler scheduler, Store store, Leadership leadership, Probe members, Proposer proposer) {
+    /** @param members asks all members for their status, and never fails */
+    public ClusterLevel(
+            Scheduler scheduler,
+            Store store,
+            Leadership leadership,
+            Supplier<CompletableFuture<ClusterStatus>> members,
+            Proposer proposer) {
         this.scheduler = scheduler;
         this.store = store;
         this.leadership = leadership;
@@ -76,10 +76,10 @@ public final class ClusterLevel {
         return check(members);
     }
 
-    private synchronized CompletableFuture<?> check(Probe probe) {
+    private synchronized CompletableFuture<?> check(Supplier<CompletableFuture<ClusterStatus>> probe) {
         if (running.isDone()) {
             holdsWrites = current() < Level.FLOOR;
-            running = probe.ask()
+            running = probe.get()
                     .thenCompose(found -> raise(found).thenCompose(done -> requirement.run(found)))
                     .whenComplete((done, failure) -> holdsWrites = false);
         }

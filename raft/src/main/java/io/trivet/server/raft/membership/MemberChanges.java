@@ -7,6 +7,7 @@ import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.level.ClusterLevel;
+import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.MemberRefusal;
 import io.trivet.server.raft.peer.Newcomer;
 import io.trivet.statemachine.command.Member;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes the members, on the leader: decides whether a change is allowed, and then proposes the log entry with the new
@@ -29,7 +31,7 @@ public final class MemberChanges {
     private final Members members;
     private final ClusterLevel level;
     private final VoterReconciler reconciler;
-    private final ClusterLevel.Probe probe;
+    private final Supplier<CompletableFuture<ClusterStatus>> probe;
     private final Executor thread;
 
     /** @param thread the reconciler's thread, which JRaft may block */
@@ -37,7 +39,7 @@ public final class MemberChanges {
             Members members,
             ClusterLevel level,
             VoterReconciler reconciler,
-            ClusterLevel.Probe probe,
+            Supplier<CompletableFuture<ClusterStatus>> probe,
             Executor thread) {
         this.members = members;
         this.level = level;
@@ -265,7 +267,7 @@ public final class MemberChanges {
      * @param added how many new voters there will be; they need not respond yet
      */
     private CompletableFuture<Void> requireQuorum(Set<Address> voting, int added) {
-        return probe.ask().thenAccept(status -> {
+        return probe.get().thenAccept(status -> {
             long live = status.members().stream()
                     .filter(view -> view.status().canAcknowledge())
                     .filter(view -> voting.contains(view.member().raft()))

@@ -1,13 +1,10 @@
 package io.trivet.server.raft.membership;
 
 import io.trivet.server.raft.peer.MemberStatus;
-import io.trivet.server.raft.status.ClusterProbe;
 import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 
-/**
- * The members and their status, for {@link VoterReconciler}. Implemented by {@link ClusterProbe}, and faked in tests.
- */
+/** The members and their status, for {@link VoterReconciler}. Implemented by {@code ClusterProbe}, and faked in tests. */
 public interface MemberSource {
     /** The members in the log or, while it has none, those that formed the cluster. */
     Membership current();

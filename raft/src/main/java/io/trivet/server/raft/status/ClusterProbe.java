@@ -5,7 +5,6 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.raft.leader.LeaderPlacement;
-import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.membership.MemberSource;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.ClusterStatus;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks every member for its status, in parallel and with a short deadline. So any node can report on the whole cluster.
  */
-public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
+public final class ClusterProbe implements MemberSource {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final Scheduler scheduler;
@@ -62,7 +61,6 @@ public final class ClusterProbe implements MemberSource, ClusterLevel.Probe {
     }
 
     /** The status of all members. Never fails: a member that does not respond within half a second is unreachable. */
-    @Override
     public CompletableFuture<ClusterStatus> ask() {
         MemberStatus own = ownStatus.get();
         List<Member> asked = members.list();

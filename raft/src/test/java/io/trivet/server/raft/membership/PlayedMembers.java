@@ -46,7 +46,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The leader n1 with a real store. Each entry and each change of Raft's configuration is committed at once. Member nK has the instance iK. */
-public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, AutoCloseable {
+public final class PlayedMembers implements MemberSource, AutoCloseable {
 
     public final ManualScheduler clock = new ManualScheduler();
     public final Leadership leadership =
@@ -101,9 +101,9 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
             before.run();
             return CompletableFuture.completedFuture(apply(command));
         };
-        level = new ClusterLevel(clock, store, leadership, this, proposer);
+        level = new ClusterLevel(clock, store, leadership, this::ask, proposer);
         voters = new VoterReconciler(clock, node, this, leadership, new LeaderDrain(clock), proposer, Runnable::run);
-        changes = new MemberChanges(members, level, voters, this, Runnable::run);
+        changes = new MemberChanges(members, level, voters, this::ask, Runnable::run);
         node.leads = true;
         node.voting = founders.stream().map(Members::raft).toList();
         leadership.started(1);
@@ -173,7 +173,6 @@ public final class PlayedMembers implements MemberSource, ClusterLevel.Probe, Au
                 : Statuses.of(Role.FOLLOWER, 1, "n1", 1, 1, 0, "", Level.NEWEST, store.level(), "");
     }
 
-    @Override
     public CompletableFuture<ClusterStatus> ask() {
         List<ClusterStatus.MemberView> views = current().members().stream()
                 .map(member ->

@@ -9,7 +9,6 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.admin.LeaderAccess;
 import io.trivet.server.raft.identity.IdentityCheck;
 import io.trivet.server.raft.leader.LeaderDrain;
-import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.membership.Electorate;
 import io.trivet.server.raft.membership.MemberChanges;
 import io.trivet.server.raft.membership.MemberSource;
@@ -45,7 +44,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The production code with which one process changes the members, and distinguishes their instances. */
-public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers, ClusterLevel.Probe {
+public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Peers {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
 
@@ -78,7 +77,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 new LeaderDrain(scheduler),
                 log.proposer(),
                 thread);
-        changes = new MemberChanges(members, log.level(), voters, this, thread);
+        changes = new MemberChanges(members, log.level(), voters, this::ask, thread);
         rejoins = new Rejoins(scheduler, config, members, log.leadership(), changes, this, id -> {
             machine.trace("lets " + id + " rejoin");
             return true;
@@ -162,7 +161,6 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
                 RootToken.UNKNOWN);
     }
 
-    @Override
     public CompletableFuture<ClusterStatus> ask() {
         List<ClusterStatus.MemberView> views = current().members().stream()
                 .map(listed -> new ClusterStatus.MemberView(
