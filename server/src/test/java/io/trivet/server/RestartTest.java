@@ -53,6 +53,15 @@ class RestartTest {
     }
 
     @Test
+    void when_aNewClusterHoldsItsLevel_then_itStaysAtTheFloor() throws Exception {
+        try (TestNode node = TestNode.ready(folder, "raft.hold_level=true")) {
+            assertEquals(201, put(node, "k", "one").status());
+            String cluster = get(node, "/v1/cluster").text();
+            assertTrue(cluster.contains("\"level\":" + Level.FLOOR + ",\"members\""), cluster);
+        }
+    }
+
+    @Test
     void when_nodeRestarts_then_revisionsGoOn() throws Exception {
         try (TestNode node = TestNode.ready(folder)) {
             assertEquals("2", put(node, "k", "one").header("Kv-Revision"));

@@ -116,9 +116,7 @@ public final class OwnStatus implements OwnCondition {
                 Math.max(raftState.committedIndex(), store.appliedIndex()),
                 store.revision(),
                 version,
-                holdsLevel && store.revision() > 0
-                        ? Math.max(Level.FLOOR, store.level())
-                        : Level.NEWEST, // a new cluster has no release to roll back to
+                holdsLevel ? Math.max(Level.FLOOR, store.level()) : Level.NEWEST,
                 store.level(),
                 shortage(),
                 snapshots.loading(),
