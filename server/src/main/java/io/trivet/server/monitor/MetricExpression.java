@@ -76,7 +76,7 @@ record MetricExpression(
                 value -> value > limit || Double.isNaN(value));
     }
 
-    /** Drops all samples while another quantity has one. Both are cluster-wide. */
+    /** Drops all samples while another expression has one. Both are cluster-wide. */
     MetricExpression unless(MetricExpression other) {
         return new MetricExpression(
                 promql + " unless " + other.promql,

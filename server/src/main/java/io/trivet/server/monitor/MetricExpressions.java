@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The quantities that are not a plain {@link Measure}. Most come from the members' status, which is newer than their
+ * The expressions that are not a plain {@link Measure}. Most come from the members' status, which is newer than their
  * reports.
  */
 final class MetricExpressions {

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * twice a second. A {@link RequirementUpdate} follows each check.
  *
  * <p>The {@link Level#FLOOR} needs no report, only a quorum. A new, a restored and an old cluster all begin below it, and their leader
- * holds all other writes until its first check is over. So a new cluster can do everything from its first write on, and is closed by then.
+ * holds all other writes until its first check is over. So a new cluster whose members all respond has their level from its first write on.
  *
  * <p>Thread-safe; nothing blocks.
  */

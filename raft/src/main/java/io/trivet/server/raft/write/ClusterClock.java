@@ -88,7 +88,7 @@ public final class ClusterClock {
 
     /**
      * Builds the entry for writes that this node appends as the leader. It has the cluster time if a write needs it, or
-     * has an idempotency key, which is kept for a day of cluster time. Such an entry also reports {@link StallDetector}.
+     * has an idempotency key, which is kept for a day of cluster time. Such an entry also reports {@linkplain StallDetector stalls}.
      *
      * @param level the cluster's level
      */

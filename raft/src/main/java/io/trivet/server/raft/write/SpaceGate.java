@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Small locks, and
- * what else takes a little space, pass within an {@link ShortageAllowance}. Beyond it, only those writes pass that renew or delete
+ * what else takes a little space, pass within a {@link ShortageAllowance}. Beyond it, only those writes pass that renew or delete
  * something, or that confirm a lock for which a client has waited. Thread-safe.
  */
 final class SpaceGate {
