@@ -69,7 +69,8 @@
       <plugin>
         <groupId>org.asciidoctor</groupId>
         <artifactId>asciidoctor-maven-plugin</artifactId>
-        <version>3.3.0</version>
+        <!-- Later versions refuse Maven 3.8.7. -->
+        <version>3.1.1</version>
         <executions>
           <execution>
             <id>man-pages</id>
