@@ -56,7 +56,7 @@ final class LockCommand extends RecordCommand {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "the command and its arguments, after --")
+            description = "the command and its arguments, after \"--\"")
     private List<String> command = List.of();
 
     @Option(
