@@ -2,11 +2,11 @@ package io.trivet.server.archive.bucket;
 
 import static io.trivet.server.archive.bucket.BucketException.refused;
 
+import io.trivet.server.config.TextFile;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
-import java.io.Reader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -15,9 +15,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import org.apache.commons.io.IOUtils;
-import org.apache.commons.io.input.XmlStreamReader;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -46,6 +45,8 @@ public record S3Options(
         Map<String, String> environment) {
     /** An empty profile file for the SDK, so that it finds no settings of its own. */
     static final ProfileFile NO_PROFILES = ProfileFile.aggregator().build();
+
+    private static final Pattern PROPERTY_NAME = Pattern.compile("(?m)^\\h*\\w+\\h*=");
 
     /** The value of the first of these environment variables that is not blank. */
     @Nullable String variable(String... names) {
@@ -161,8 +162,12 @@ public record S3Options(
                 .build();
     }
 
+    /** Unlike AWS's command line, the SDK heeds the case of names, and sends a blank session token. */
     private static ProfileFile parse(Path file, ProfileFile.Type type) throws BucketException {
-        String text = Files.exists(file) ? read(file) : "";
+        String text = PROPERTY_NAME
+                .matcher(Files.exists(file) ? read(file) : "")
+                .replaceAll(name -> name.group().toLowerCase(Locale.ROOT))
+                .replaceAll("(?m)^aws_\\w+\\h*=\\h*$", "");
         try {
             return ProfileFile.builder().type(type).content(text).build();
         } catch (RuntimeException e) { // its message may quote a secret
@@ -172,8 +177,11 @@ public record S3Options(
     }
 
     static String read(Path file) throws BucketException {
-        try (Reader text = XmlStreamReader.builder().setPath(file).get()) {
-            return IOUtils.toString(text);
+        try {
+            if (Files.exists(file) && !Files.isRegularFile(file) && !file.equals(Path.of("/dev/null"))) {
+                throw new IOException("it is not a regular file, which can be read again");
+            }
+            return TextFile.read(file);
         } catch (IOException e) {
             throw refused("cannot read " + file + ": " + Disk.reason(e));
         }

@@ -106,6 +106,37 @@ class S3CredentialsTest extends MockedS3 {
         assertEquals(List.of("OLD eu-north-1", "NEW eu-north-1", "WIDE eu-north-1", "ENV auto"), signers);
     }
 
+    @Test
+    void when_aProfileHasNamesInCapitals_orABlankToken_then_itIsReadAsByAwsTools() throws IOException {
+        environment.remove("AWS_ENDPOINT_URL");
+        write(".aws/config", "[default]\nREGION = RegionOne\nEndpoint_URL = " + server.url() + "\n");
+        write(
+                ".aws/credentials",
+                "[default]\r\nAWS_ACCESS_KEY_ID=Key\r\nAWS_SECRET_ACCESS_KEY=s\r\nAWS_SESSION_TOKEN= \r\n");
+        assertEquals(server.url(), endpoint(null));
+        server.handle(exchange -> {
+            signers.add(exchange.getRequestHeaders().getFirst("Authorization"));
+            respond(exchange, 200, MockS3.EMPTY_LIST);
+        });
+
+        list();
+
+        assertTrue(signers.get(0).matches(".*Credential=Key/\\d+/RegionOne/.*"), signers.toString());
+        assertFalse(signers.get(0).contains("x-amz-security-token"), signers.toString());
+    }
+
+    /** Each setting reads the files again. A pipe would be empty by then, and the endpoint AWS's. */
+    @Test
+    void when_aFileOfProfilesCannotBeReadAgain_orIsHuge_then_itIsRefused() throws IOException {
+        environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "KEY", "AWS_SECRET_ACCESS_KEY", "s"));
+        write(".aws/config", "#".repeat(2 << 20));
+        assertRefused("longer than 1MiB");
+        environment.put("AWS_CONFIG_FILE", folder.toString());
+        assertRefused("not a regular file");
+        environment.put("AWS_CONFIG_FILE", "/dev/null");
+        list();
+    }
+
     @ParameterizedTest
     @CsvSource({"RegionOne, RegionOne, 2", "DC_1, DC_1, 2", "EU-CENTRAL-1, eu-central-1, 3", "Auto, auto, 3"})
     void when_aRegionHasCapitals_then_itIsSentAsTyped_orElseInLowerCase(String typed, String accepted, int requests)
