@@ -312,6 +312,12 @@ class EtcdGatewayTest {
         return JSON.readTree(response).path("compact_revision").asLong();
     }
 
+    /** Jackson would keep the name after the request. */
+    @Test
+    void when_aNameIsLongerThanAnyField_then_itIsNotRead() throws Exception {
+        assertRefused("kv/range", "{'" + "x".repeat(101) + "':1}", "Name length");
+    }
+
     @Test
     void when_aBodyIsNoSuchJson_then_theErrorSaysWhere() throws Exception {
         for (String body : new String[] {"{'key':", "{'key':1.5}", "{'key':'?'}", "{'key':'<a>'}{}", "[1]"}) {

@@ -36,6 +36,9 @@ public final class JsonObject {
     /** Keeps the tree small where only a few texts are expected, as in a body of {@code /set}, which may have megabytes. */
     private static final long MAX_TOKENS_OF_TEXTS = 10_000;
 
+    /** Jackson keeps thousands of names between bodies, and copies them all for each new one. */
+    private static final int MAX_NAME_BYTES = 100;
+
     private static final JsonMapper ANY = mapper(Long.MAX_VALUE);
     private static final JsonMapper TEXTS = mapper(MAX_TOKENS_OF_TEXTS);
 
@@ -58,12 +61,13 @@ public final class JsonObject {
         this.expected = expected;
     }
 
-    /** Jackson's limits on depth, names and numbers apply. The limit on a body's size bounds its strings. */
-    private static JsonMapper mapper(long maxTokens) {
+    /** Jackson's limits on depth and numbers apply. The limit on a body's size bounds its strings. */
+    public static JsonMapper mapper(long maxTokens) {
         return new JsonMapper(JsonFactory.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(Integer.MAX_VALUE)
+                        .maxNameLength(MAX_NAME_BYTES)
                         .maxTokenCount(maxTokens)
                         .build())
                 .errorReportConfiguration(ErrorReportConfiguration.builder()

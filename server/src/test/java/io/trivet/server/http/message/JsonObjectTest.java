@@ -83,13 +83,18 @@ class JsonObjectTest {
         assertRefused("not valid Unicode", bytes.array());
     }
 
+    /** Jackson would keep the name after the request. */
+    @Test
+    void when_aNameIsLongerThanAnyField_then_itIsNotRead() {
+        assertRefused("Name length", "{\"" + "x".repeat(101) + "\":\"\"}");
+    }
+
     @Test
     void when_bodyIsLong_then_theMessageIsNot() {
         String text = "x🙂".repeat(5_000);
         assertRefused("character escape", "{\"key\":\"a\",\"value\":\"" + text + "\\x\"}");
-        assertRefused("🙂x🙂", "{\"🙂" + text + "\":\"\"}");
-        assertRefused("Duplicate field", "{\"" + text + "\":1,\"" + text + "\":2}");
-        assertRefused("Name length", "{\"" + text.repeat(10) + "\":\"\"}");
+        assertRefused("🙂x🙂", "{\"🙂" + "x🙂".repeat(15) + "\":\"\"}");
+        assertRefused("Name length", "{\"" + text + "\":\"\"}");
         assertRefused("Number value length", "{\"key\":" + "1".repeat(100_000) + "}");
         assertRefused("nesting depth", "{\"key\":" + "[".repeat(100_000));
         assertRefused("Token count", "{\"key\":[" + "{},".repeat(100_000) + "{}]}");
