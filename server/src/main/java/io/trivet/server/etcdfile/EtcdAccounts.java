@@ -59,7 +59,7 @@ public final class EtcdAccounts {
     }
 
     /** Returns the accounts without the permissions that allow nothing. */
-    public static StoredAccounts effective(StoredAccounts accounts) {
+    private static StoredAccounts effective(StoredAccounts accounts) {
         StoredAccounts.Builder effective = accounts.toBuilder().clearRoles();
         for (StoredRole role : accounts.getRolesList()) {
             effective.addRoles(role.toBuilder()
