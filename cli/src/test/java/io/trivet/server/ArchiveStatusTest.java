@@ -35,7 +35,7 @@ class ArchiveStatusTest {
             client.put("k", "v");
             LogPage old = client.log(OptionalLong.empty(), false, TIMEOUT);
             run("snapshot", "save", backup, endpoint);
-            client.reportArchive(old.incarnation(), null, TIMEOUT);
+            client.reportArchive(old.incarnation(), null, null, TIMEOUT);
             assertTrue(run("status", endpoint).contains("\narchive: not complete"));
             client.reportArchive(old.incarnation(), "test/abc-7", Duration.ofHours(3), TIMEOUT);
             String status = run("status", endpoint);
@@ -65,7 +65,7 @@ class ArchiveStatusTest {
                     "compacted",
                     assertThrows(TrivetException.class, () -> client.log(before, false, TIMEOUT))
                             .code());
-            client.reportArchive(old.incarnation(), Duration.ZERO, TIMEOUT);
+            client.reportArchive(old.incarnation(), null, Duration.ZERO, TIMEOUT);
             assertTrue(run("status", endpoint).contains("\narchive: not complete for 3h\n"));
         }
     }

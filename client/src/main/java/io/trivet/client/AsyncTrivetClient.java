@@ -478,13 +478,6 @@ public final class AsyncTrivetClient {
         return exchange(call, response -> AdminJson.status(ok(response)));
     }
 
-    public CompletableFuture<Optional<String>> archiveTimeline() {
-        return exchange(
-                reading(CLUSTER).withoutTimeoutParameter(),
-                response -> Optional.ofNullable(AdminJson.status(ok(response)).archive())
-                        .map(ClusterStatus.Archive::timeline));
-    }
-
     public CompletableFuture<Void> addMember(String id, String raft, String http) {
         return change("POST", CLUSTER + "/members", member(id, raft, http));
     }
@@ -674,10 +667,6 @@ public final class AsyncTrivetClient {
         } catch (IOException e) {
             throw new TrivetException("the log from " + response.node() + " " + e.getMessage(), 200, "", e);
         }
-    }
-
-    public CompletableFuture<Void> reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
-        return reportArchive(incarnation, null, age, timeout);
     }
 
     public CompletableFuture<Void> reportArchive(

@@ -365,11 +365,6 @@ public final class TrivetClient implements AutoCloseable {
         return read(calls.status());
     }
 
-    /** Returns the timeline that an archiver has last reported to the responding node, or empty if none has. It needs no quorum. */
-    public Optional<String> archiveTimeline() {
-        return read(calls.archiveTimeline());
-    }
-
     /**
      * Adds a node, which becomes a voter once it has caught up.
      *
@@ -579,13 +574,9 @@ public final class TrivetClient implements AutoCloseable {
      * Reports an archive's age to one node, for its status and alerts. It needs no quorum.
      *
      * @param incarnation the archived cluster's {@link LogPage#incarnation}. A node with another one ignores the report
+     * @param timeline the timeline that the archiver writes; null if it has none yet
      * @param age every write that was acknowledged longer ago than this can be restored; null if the caller cannot guarantee that
      */
-    public void reportArchive(String incarnation, @Nullable Duration age, Duration timeout) {
-        write(calls.reportArchive(incarnation, age, timeout));
-    }
-
-    /** Reports an archive's age, and also its timeline unless that is null. */
     public void reportArchive(String incarnation, @Nullable String timeline, @Nullable Duration age, Duration timeout) {
         write(calls.reportArchive(incarnation, timeline, age, timeout));
     }

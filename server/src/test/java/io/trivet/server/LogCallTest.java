@@ -87,17 +87,17 @@ class LogCallTest {
     @Test
     void when_archiversReport_then_theBestReportOfThisIncarnationCounts_untilItIsForgotten() throws Exception {
         String incarnation = start().incarnation();
-        client.reportArchive("another", Duration.ZERO, TIMEOUT);
+        client.reportArchive("another", null, Duration.ZERO, TIMEOUT);
         assertNull(client.status().archive());
 
-        client.reportArchive(incarnation, null, TIMEOUT);
+        client.reportArchive(incarnation, null, null, TIMEOUT);
         assertNull(client.status().archive().complete());
         assertTrue(node.metric("trivet_archive_first_report_timestamp_seconds") > 0);
 
-        client.reportArchive(incarnation, Duration.ofHours(5), TIMEOUT);
-        client.reportArchive(incarnation, Duration.ofMinutes(150), TIMEOUT);
-        client.reportArchive(incarnation, Duration.ofHours(4), TIMEOUT);
-        client.reportArchive(incarnation, null, TIMEOUT);
+        client.reportArchive(incarnation, null, Duration.ofHours(5), TIMEOUT);
+        client.reportArchive(incarnation, null, Duration.ofMinutes(150), TIMEOUT);
+        client.reportArchive(incarnation, null, Duration.ofHours(4), TIMEOUT);
+        client.reportArchive(incarnation, null, null, TIMEOUT);
         ClusterStatus.Archive archive = client.status().archive();
         assertEquals(2, archive.age().toHours());
         assertEquals(
@@ -114,7 +114,9 @@ class LogCallTest {
         }
         assertEquals(
                 400,
-                assertThrows(TrivetException.class, () -> client.reportArchive("x", Duration.ofSeconds(-1), TIMEOUT))
+                assertThrows(
+                                TrivetException.class,
+                                () -> client.reportArchive("x", null, Duration.ofSeconds(-1), TIMEOUT))
                         .status());
 
         client.forgetArchive();
@@ -126,7 +128,7 @@ class LogCallTest {
     @Tag("gate")
     void when_theNodeRestarts_then_itRemembersTheArchive_untilItIsForgotten() throws Exception {
         String incarnation = start().incarnation();
-        client.reportArchive(incarnation, Duration.ofMinutes(150), TIMEOUT);
+        client.reportArchive(incarnation, null, Duration.ofMinutes(150), TIMEOUT);
         node.restartWith();
         assertEquals(2, client.status().archive().age().toHours());
 
@@ -142,7 +144,7 @@ class LogCallTest {
         client.put("a", new byte[MIB], options -> {});
         for (int i = 0; i < 5; i++) {
             after(start);
-            client.reportArchive(start.incarnation(), Duration.ZERO, TIMEOUT);
+            client.reportArchive(start.incarnation(), null, Duration.ZERO, TIMEOUT);
         }
         client.forgetArchive();
 

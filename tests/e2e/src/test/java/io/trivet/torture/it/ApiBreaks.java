@@ -25,6 +25,10 @@ final class ApiBreaks {
     /** Its Javadoc says that it may change at any time. */
     private static final String INTERNAL_PACKAGE = "io.trivet.client.http";
 
+    /** The changelog names these removals. Empty this list at the next release. */
+    private static final String REMOVED = "io.trivet.client.*TrivetClient#archiveTimeline();"
+            + "io.trivet.client.*TrivetClient#reportArchive(java.lang.String,java.time.Duration,java.time.Duration)";
+
     private static final Pattern REPORTS = Pattern.compile("io\\.trivet\\.client\\.admin\\.(?!Permission$).*");
 
     private ApiBreaks() {}
@@ -36,7 +40,7 @@ final class ApiBreaks {
         options.setNewArchives(List.of(new JApiCmpArchive(newJar.toFile(), "new")));
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setOutputOnlyModifications(true);
-        options.addExcludeFromArgument(Optional.of(INTERNAL_PACKAGE), false);
+        options.addExcludeFromArgument(Optional.of(INTERNAL_PACKAGE + ";" + REMOVED), false);
         JarArchiveComparator japicmp = new JarArchiveComparator(JarArchiveComparatorOptions.of(options));
 
         List<String> breaks = new ArrayList<>();
