@@ -133,6 +133,13 @@ class SessionCommandTest {
     }
 
     @Test
+    void when_aHolderHasNoValue_then_noneIsNamed() throws Exception {
+        run("put", "lock/nameless", "");
+        Run refused = run("lock", "lock/nameless", "--wait", "0", "--", "false").fails(1);
+        assertEquals("trivet: lock/nameless is locked", refused.err().strip());
+    }
+
+    @Test
     void when_aCommandNeedsALock_then_itHasThatUntilItEnds() throws Exception {
         String script = "echo \"$TRIVET_LOCK $TRIVET_LOCK_KEY\" > " + folder + "/got; " + awaitGo() + "; exit 7";
         CompletableFuture<Run> first = runBeside("lock", "lock/a b", "--value", "me", "--", "sh", "-c", script);

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
-/** Writes a {@link ArchiveSegment} incrementally. Not thread-safe. */
+/** Writes an {@link ArchiveSegment} incrementally. Not thread-safe. */
 public final class SegmentWriter {
     private static final int BUFFER_BYTES = 64 << 10;
 

@@ -33,7 +33,7 @@ public final class TextFile {
                 }
             }
         } catch (CharacterCodingException e) {
-            throw new IOException("it is not text in UTF-8 or UTF-16", e);
+            throw new IOException("it is not text in UTF-8, or in UTF-16 with a byte order mark", e);
         }
         return text.toString();
     }

@@ -164,7 +164,9 @@ class ConfigReportTest {
         Path tooLong = Files.write(folder.resolve("long.yaml"), new byte[(1 << 20) + 1]);
 
         assertEquals("absent.yaml: 1 problem\n  there is no such file", report(folder.resolve("absent.yaml")));
-        assertEquals("latin1.yaml: 1 problem\n  it cannot be read: it is not text in UTF-8 or UTF-16", report(latin1));
+        assertEquals(
+                "latin1.yaml: 1 problem\n  it cannot be read: it is not text in UTF-8, or in UTF-16 with a byte order mark",
+                report(latin1));
         assertEquals("long.yaml: 1 problem\n  it cannot be read: it is longer than 1MiB", report(tooLong));
         assertTrue(report(folder).contains(": 1 problem\n  it cannot be read: "));
     }

@@ -25,21 +25,21 @@ public abstract class FlagConverter<T> implements ITypeConverter<T> {
     /** How long to wait for something, 0 for not at all. */
     public static final class Wait extends FlagConverter<Duration> {
         Wait() {
-            super(ValueType.seconds("0s", "87600h"));
+            super(ValueType.seconds("0s", "3650d"));
         }
     }
 
     /** A positive duration. */
     public static final class Time extends FlagConverter<Duration> {
         Time() {
-            super(ValueType.duration("1ms", "87600h"));
+            super(ValueType.duration("1ms", "3650d"));
         }
     }
 
     /** A lock's TTL, which must be long enough to renew it in time. */
     public static final class LockTime extends FlagConverter<Duration> {
         LockTime() {
-            super(ValueType.duration("1s", "87600h"));
+            super(ValueType.duration("1s", "3650d"));
         }
     }
 

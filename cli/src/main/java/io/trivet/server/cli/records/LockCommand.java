@@ -115,6 +115,7 @@ final class LockCommand extends RecordCommand {
     private String holder(TrivetClient client) {
         try {
             return client.get(name)
+                    .filter(record -> record.value().length > 0)
                     .map(record -> ", by " + terminal.shortLine(record.value()))
                     .orElse("");
         } catch (TrivetException e) { // as when the token may lock but not read

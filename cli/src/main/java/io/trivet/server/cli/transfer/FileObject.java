@@ -50,7 +50,7 @@ final class FileObject {
     /** The flags with which Consul's clients mark a lock and a semaphore. They are doubles, because jq rounds them to that. */
     private static final Set<Double> LOCK_FLAGS = Set.of(0x2ddccbc058a50c18p0, 0xe0f69a2baa414de0p0);
 
-    private static final ValueType<Duration> TTL = ValueType.duration("0ms", "87600h");
+    private static final ValueType<Duration> TTL = ValueType.duration("0ms", "3650d");
     private static final Pattern NO_OWNER = Pattern.compile("0*");
 
     /** The highest {@code limits.max_content_type}. */

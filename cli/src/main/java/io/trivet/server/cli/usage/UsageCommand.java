@@ -10,7 +10,6 @@ import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.failure.ExitCode;
-import io.trivet.server.http.message.Json;
 import io.trivet.server.http.v1.UsageHandler;
 import io.trivet.server.service.usage.UsageReport;
 import io.trivet.statemachine.HeldView;
@@ -19,7 +18,6 @@ import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import io.trivet.statemachine.usage.UsageScan;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -93,8 +91,7 @@ public final class UsageCommand extends RecordCommand {
 
     private void show(UsageReport report) throws IOException {
         if (isJson) {
-            byte[] line = Json.line(UsageHandler.json(report));
-            terminal.printJson(new String(line, StandardCharsets.UTF_8).strip());
+            terminal.printJson(UsageHandler.json(report));
         } else {
             terminal.println(UsageText.of(report));
         }

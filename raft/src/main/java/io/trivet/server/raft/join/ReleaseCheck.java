@@ -69,7 +69,7 @@ public record ReleaseCheck(Scheduler scheduler, String self, PeerTransport trans
                         + String.join(" and ", old)
                         + ". Either stop all nodes, and then start this release on each. Or, to keep serving,"
                         + " upgrade all nodes to " + Level.FLOOR_RELEASE
-                        + " first; this node's data still suits"
-                        + " its old release (" + Installation.file("docs/upgrade.md") + ")");
+                        + " first, and meanwhile start the old release here:"
+                        + " this node's data still suits it (" + Installation.file("docs/upgrade.md") + ")");
     }
 }

@@ -5,6 +5,7 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus.Candidacy;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.text.Durations;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -160,11 +161,11 @@ public final class LeaderPlacement {
         long since = fitSince.computeIfAbsent(id, absent -> now);
         long left = PROBATIONS.get(Math.min(losses, PROBATIONS.size() - 1)).toNanos() - (now - since);
         if (heldUntil - now > Math.max(0, left)) {
-            return "an operator's transfer holds for another " + seconds(heldUntil - now);
+            return "an operator's transfer holds for another " + Durations.format(Duration.ofNanos(heldUntil - now));
         } else if (left <= 0) {
             return "";
         }
-        return "must stay healthy for another " + seconds(left)
+        return "must stay healthy for another " + Durations.format(Duration.ofNanos(left))
                 + (losses > 1 ? ", as it has lost the leadership " + losses + " times" : "");
     }
 
@@ -183,9 +184,5 @@ public final class LeaderPlacement {
                             && next.priority() < member.priority();
                 })
                 .count();
-    }
-
-    private static String seconds(long nanos) {
-        return Duration.ofNanos(nanos - 1).toSeconds() + 1 + " s";
     }
 }

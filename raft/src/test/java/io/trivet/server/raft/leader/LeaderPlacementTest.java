@@ -166,7 +166,7 @@ class LeaderPlacementTest {
 
     @Test
     void when_aVoterIsUnfitOrSilentOnce_then_itsProbationStartsAgain() {
-        assertEquals("best has a higher priority, but must stay healthy for another 2 s", poll(9));
+        assertEquals("best has a higher priority, but must stay healthy for another 2s", poll(9));
         best.role = Role.UNREACHABLE;
         poll(1);
         best.role = Role.FOLLOWER;
@@ -198,7 +198,7 @@ class LeaderPlacementTest {
         lose("other");
         placement.ledBy("far");
         assertEquals(
-                "best has a higher priority, but must stay healthy for another 60 s, as it has lost the leadership 2 times",
+                "best has a higher priority, but must stay healthy for another 1m, as it has lost the leadership 2 times",
                 poll(1));
     }
 
@@ -227,7 +227,7 @@ class LeaderPlacementTest {
     void when_anOperatorHasChosenTheLeader_then_thatHoldsForTenMinutes() {
         placement.hold();
         placement.ledBy("far"); // the apply thread may learn it later
-        assertEquals("best has a higher priority, but an operator's transfer holds for another 501 s", poll(100));
+        assertEquals("best has a higher priority, but an operator's transfer holds for another 8m 21s", poll(100));
         assertEquals("best after 500 s", poll(DAY));
     }
 

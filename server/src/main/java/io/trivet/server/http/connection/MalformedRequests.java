@@ -21,7 +21,7 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
 
     private static final byte[] MALFORMED_RESPONSE = badRequest("""
             {"type":"urn:trivet:problem:malformed_request","title":"The request is malformed","status":400,"detail":"the request is not valid HTTP. \
-            In a path or query a % must be followed by two hexadecimal digits, and some characters have to be encoded so. \
+            In a path or query a % must be followed by two hexadecimal digits, and some characters have to be encoded so. A header has no carriage return. \
             The head has at most 100 headers, and 64 KiB plus six times limits.max_key","code":"malformed_request","outcome":"not_applied"}
             """);
 

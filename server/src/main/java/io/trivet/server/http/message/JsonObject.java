@@ -96,6 +96,7 @@ public final class JsonObject {
             if (json.getInputSource() instanceof InputStreamReader utf16) { // it would replace half a surrogate pair
                 Charset.forName(utf16.getEncoding()).newDecoder().decode(ByteBuffer.wrap(body));
             }
+            json.enable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION); // of a stream, that is only its class
             return new JsonObject("", tree(json, expected), expected);
         } catch (IOException e) {
             throw malformed("the body is not valid Unicode; send it in UTF-8" + expected);

@@ -5,6 +5,7 @@ import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.Transfers;
 import io.trivet.server.http.connection.ClientConnection;
 import io.trivet.server.http.connection.Flow;
+import io.trivet.server.text.Durations;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
@@ -238,7 +239,7 @@ final class ResponseWriter {
                 : limits.idleTimeout().toNanos() + TimeUnit.SECONDS.toNanos(acceptedBytes) / minRate;
         if (waitedNanos > allowedNanos) {
             fail(new IOException("the client took only " + acceptedBytes + " bytes in "
-                    + Duration.ofNanos(waitedNanos).toSeconds() + " s"));
+                    + Durations.format(Duration.ofNanos(waitedNanos))));
             return;
         } else if (timer == null) {
             waitsSince = limits.scheduler().nanoTime();

@@ -66,6 +66,13 @@ class JsonObjectTest {
         assertFalse(detail.contains("hun"), detail);
     }
 
+    @Test
+    void when_anObjectIsNotClosed_then_neitherItsTextNorAFeatureIsNamed() {
+        String detail = refusal("{\"key\":\"a\",\"value\":\"hunter2\"".getBytes(StandardCharsets.UTF_8));
+        assertTrue(detail.contains("expected close marker"), detail);
+        assertFalse(detail.contains("hun") || detail.contains("Feature"), detail);
+    }
+
     /** Latin-1, overlong forms, surrogates, a code point that is too high, and a character that is cut short. */
     @ParameterizedTest
     @ValueSource(strings = {"fc", "e9", "c080", "e080af", "f08080af", "eda080", "eda0bdedb882", "f4908080", "e282"})
