@@ -81,7 +81,6 @@ public final class RaftStart {
     private final MemberNetwork network;
     private final ExecutorService rpcThreads;
     private final AppliedFile appliedFile;
-    private final BooleanSupplier stopped;
     private final RaftSnapshots snapshots;
     private final AppliedProgress progress;
     private final CommitNotices notices = new CommitNotices();
@@ -98,6 +97,7 @@ public final class RaftStart {
     private final DivergenceCheck divergence;
     private final Reads reads;
     private final ClusterLog log;
+    private final LogPages pages;
     private final OwnLog ownLog;
     private final Takeovers takeovers;
     private final Elections elections;
@@ -193,7 +193,7 @@ public final class RaftStart {
         admin = new ClusterAdmin(context, level, store, sender, memberThread);
         rejoins = Rejoins.of(config, context, admin.changes(), audit);
         WriteQueue queue = writes;
-        stopped = () -> queue.isStopping() || applier.isHalted();
+        BooleanSupplier stopped = () -> queue.isStopping() || applier.isHalted();
         divergence = new Divergence(
                         node, storage, appliedFile, store, local.directory(), this::leaveRaft, local.fatal())
                 .check();
@@ -213,6 +213,9 @@ public final class RaftStart {
                 metrics);
         LevelGate gate = new LevelGate(store, deadline -> reads.readBarrier(deadline, Runnable::run));
         log = new ClusterLog(scheduler, gate, writes, reads, clock, storage);
+        long firstTerm = members.incarnation().firstTerm();
+        pages = new LogPages( // before the first write, so that it knows the stamp of a restored store
+                this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::reportCorruption);
         reports = new PeerReports(context);
 
         LeaderConnection leader = network.leaderConnection();
@@ -389,9 +392,6 @@ public final class RaftStart {
     }
 
     private RaftService service() {
-        long firstTerm = admitted.members().incarnation().firstTerm();
-        LogPages pages = new LogPages(
-                this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::reportCorruption);
         return new RaftService(
                 log,
                 pages,
