@@ -32,13 +32,13 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <!-- Surefire and Failsafe read these two: the tests that are left out (all with a tag), and the options of the JVM that runs the
          others. Tests format numbers as if for people who read 0 to 9. -->
     <excludedGroups>any()</excludedGroups>
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${short-lived} ${test.compiler} -Duser.language=en -Duser.country=US ${test.options}</argLine>
+    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${short-lived} ${test.compiler} -Duser.language=en -Duser.country=US ${test.options}</argLine>
     <test.options/>
     <!-- Failsafe itself ignores -DskipTests. -->
     <skipITs>${skipTests}</skipITs>
@@ -51,14 +51,14 @@
     <failsafe.timeout>1200</failsafe.timeout>
 
     <picocli.version>4.7.7</picocli.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <jagged.version>1.0.0</jagged.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <jmh.version>1.37</jmh.version>
     <jcstress.version>0.16</jcstress.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <errorprone.version>2.52.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
   </properties>
 
   <!-- Some of these override what jraft-core asks for; see docs/decisions/0002-dependency-overrides.md. -->
@@ -139,11 +139,6 @@
         <scope>test</scope>
       </dependency>
       <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>5.19.1</version>
-      </dependency>
-      <dependency>
         <groupId>io.undertow</groupId>
         <artifactId>undertow-core</artifactId>
         <version>2.4.4.Final</version>
@@ -151,7 +146,7 @@
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
-        <version>11.8.1</version>
+        <version>11.14.0</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
@@ -276,7 +271,7 @@
       <dependency>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp</artifactId>
-        <version>0.27.0</version>
+        <version>1.1.0</version>
       </dependency>
       <dependency>
         <groupId>com.lmax</groupId>
@@ -377,13 +372,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
-          <!-- Newer ones need a newer Maven than this build does. -->
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -391,7 +385,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <systemPropertyVariables>
               <!-- For MavenBuild in tests/support. Surefire cannot pass on a number without a word beside it. -->
@@ -409,7 +403,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <systemPropertyVariables>
               <trivet.maven.log>level ${session.request.loggingLevel}</trivet.maven.log>
@@ -456,7 +450,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -466,10 +460,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <dependencyConvergence/>
               </rules>
@@ -500,7 +494,7 @@
         <!-- .ci/run checks the format. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -556,7 +550,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway double the time of the build, and need JDK 21 or newer; .mvn/jvm.config opens the compiler to them. -->
+      <!-- Error Prone and NullAway double the time of the build; .mvn/jvm.config opens the compiler to them. -->
       <id>static-analysis</id>
       <properties>
         <!-- FutureReturnValueIgnored: what is scheduled for ever has no result to look at. ArrayRecordComponent: keys and
@@ -587,7 +581,7 @@
                 <path>
                   <groupId>com.uber.nullaway</groupId>
                   <artifactId>nullaway</artifactId>
-                  <version>0.14.3</version>
+                  <version>0.14.4</version>
                 </path>
               </annotationProcessorPaths>
             </configuration>
@@ -617,7 +611,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <goals>
@@ -638,7 +632,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -673,7 +667,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.8.0</version>
+            <version>1.10.2</version>
             <executions>
               <execution>
                 <goals>

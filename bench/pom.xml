@@ -88,7 +88,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.7</version>
+      <version>3.10.0</version>
       <exclusions>
         <!-- For TLS, on five platforms. -->
         <exclusion>

@@ -14,35 +14,24 @@ fail() {
   exit "${failed:-1}"
 }
 
-# Sets java to the one to run, and java_version to its number, such as 17. A package may have brought its own.
+# Sets java to the one to run. A package may have brought its own.
 find_java() {
   local home=${JAVA_HOME:-} version
   if [ -x "$root/runtime/bin/java" ]; then home=$root/runtime; fi
   java=$(command -v "${home:+$home/bin/}java") ||
-    fail "there is no java${home:+ in JAVA_HOME, which is $home}; install a JDK, 17 or newer"
+    fail "there is no java${home:+ in JAVA_HOME, which is $home}; install a JDK, 25 or newer"
   [[ $root != *:* ]] || fail "$root has a colon in its name, which ends a path for Java; rename the directory"
   # Most say their version in a file, which is quicker than to ask.
   version=$(readlink -f "$java")
   version=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "${version%/bin/java}/release" 2> /dev/null) || true
   [ -n "$version" ] || version=$("$java" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p') || true
-  java_version=17
-  if [[ $version =~ ^[0-9]+ ]]; then java_version=${BASH_REMATCH[0]}; fi
-  if [ "$java_version" -lt 17 ]; then
-    fail "$java is Java $version; install a JDK, 17 or newer, and set JAVA_HOME to its directory"
+  if [[ $version =~ ^[0-9]+ ]] && [ "${BASH_REMATCH[0]}" -lt 25 ]; then
+    fail "$java is Java $version; install a JDK, 25 or newer, and set JAVA_HOME to its directory"
   fi
 }
 
-# Prints the folder of the newest JDK at hand.
-newest_jdk() {
-  local home version newest=0 found=
-  for home in ${JAVA_HOME:+"$JAVA_HOME"} "$(dirname "$(dirname "$(readlink -f "$(command -v javac)")")")" /usr/lib/jvm/*; do
-    [ -x "$home/bin/javac" ] || continue
-    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release")
-    if [ "${version:-0}" -gt "$newest" ]; then newest=$version found=$home; fi
-  done
-  [ -n "$found" ] || fail "there is no JDK"
-  echo "$found"
-}
+# Prints the directory of that Java.
+java_home() { dirname "$(dirname "$(readlink -f "$java")")"; }
 
 # Prints the option for a collector, such as UseSerialGC, unless these options or the environment name one: a JVM that is
 # told of two does not start.
@@ -63,8 +52,8 @@ end_build() { exec 9>&-; }
 
 # build MODULES OPTION…: builds these modules of the project, with these options of Maven.
 build() {
-  command -v mvn > /dev/null || fail "there is no mvn to build with; install Maven, 3.8 or newer"
-  command -v "${java}c" > /dev/null || fail "there is no compiler beside $java; install a JDK, 17 or newer"
+  command -v mvn > /dev/null || fail "there is no mvn to build with; install Maven, 3.10 or newer"
+  command -v "${java}c" > /dev/null || fail "there is no compiler beside $java; install a JDK, 25 or newer"
   echo "$name: building, which takes a minute the first time" >&2
   # Even in batch mode Maven ends with escape codes that reset the colours.
   (cd "$root" && MAVEN_OPTS="-Djansi.noreset=true ${MAVEN_OPTS:-}" mvn --batch-mode --quiet -pl "$1" -am "${@:2}" package >&2) || fail "the build failed"

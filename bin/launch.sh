@@ -23,11 +23,10 @@ launch() {
   [ -d "$root/$module/target/lib" ] || fail "nothing is built: there is no $root/$module/target/lib"
   collector=$(collector "$collector" "$options")
 
-  # Options that a JVM does not know are ignored: JDK 17 knows neither of the two for native access and Unsafe.
   set -o noglob # an option may have a star
   # shellcheck disable=SC2086  # the options are words
   exec "$java" \
-    -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+    --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -Dtrivet.root="$root" $collector $options -cp "$root/$module/target/classes:$root/$module/target/lib/*" "$main_class" "$@"
 }
 

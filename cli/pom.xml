@@ -41,11 +41,6 @@
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
     </dependency>
-    <!-- For systemd's notifications. The JDK has no Unix datagram sockets. -->
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
     <!-- What is provided goes to lib/s3, which bin/trivet adds for the command archive alone. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
@@ -174,21 +169,15 @@
             </configuration>
           </execution>
           <execution>
-            <!-- RocksDB and JNA would unpack their libraries into a temporary directory at each start, which may forbid running them. -->
+            <!-- RocksDB would unpack its library into a temporary directory at each start, which may forbid running it. -->
             <id>unpack-native-library</id>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
             <phase>prepare-package</phase>
             <configuration>
-              <includeArtifactIds>rocksdbjni,jna</includeArtifactIds>
-              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,**/linux-x86-64/*.so,**/linux-aarch64/*.so</includes>
-              <fileMappers>
-                <mapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
-                  <pattern>^com/sun/jna/</pattern>
-                  <replacement>./</replacement>
-                </mapper>
-              </fileMappers>
+              <includeArtifactIds>rocksdbjni</includeArtifactIds>
+              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
               <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
               <markersDirectory>${project.build.directory}/lib/native</markersDirectory>
             </configuration>

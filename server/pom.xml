@@ -179,7 +179,6 @@
             <configuration>
               <classifier>sabotage</classifier>
               <outputDirectory>${project.build.directory}/sabotage</outputDirectory>
-              <finalName>trivet</finalName>
               <includes>
                 <include>io/trivet/server/sabotage/</include>
               </includes>
@@ -325,7 +324,7 @@
               </targetTests>
               <parseSurefireConfig>false</parseSurefireConfig>
               <parseSurefireArgLine>false</parseSurefireArgLine>
-              <argLine>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC</argLine>
+              <argLine>--enable-native-access=ALL-UNNAMED -XX:+UseSerialGC</argLine>
               <threads>2</threads>
               <outputFormats>HTML,CSV</outputFormats>
             </configuration>

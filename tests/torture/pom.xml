@@ -65,7 +65,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.30.0</version>
+            <version>1.30.2</version>
             <configuration>
               <targetClasses>
                 <param>io.trivet.torture.history.*</param>

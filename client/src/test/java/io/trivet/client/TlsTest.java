@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +50,9 @@ class TlsTest {
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {
-                parameters.setProtocols(new String[] {protocol});
+                SSLParameters tls = context.getDefaultSSLParameters();
+                tls.setProtocols(new String[] {protocol});
+                parameters.setSSLParameters(tls);
             }
         });
         server.createContext("/", exchange -> {

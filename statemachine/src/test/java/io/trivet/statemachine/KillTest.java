@@ -49,7 +49,6 @@ class KillTest {
 
     private void runAndKill(long seed, String until, int millis) throws IOException, InterruptedException {
         List<String> options = List.of(
-                "-XX:+IgnoreUnrecognizedVMOptions",
                 "--enable-native-access=ALL-UNNAMED",
                 "-XX:TieredStopAtLevel=1",
                 "-Djava.io.tmpdir=" + folder); // RocksDB's library, which a killed process leaves

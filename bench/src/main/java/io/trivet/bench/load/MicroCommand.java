@@ -28,7 +28,6 @@ import picocli.CommandLine.Unmatched;
 final class MicroCommand implements ToolCommand {
 
     private static final List<String> NODE = List.of(
-            "-XX:+IgnoreUnrecognizedVMOptions",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "-XX:+UseSerialGC",

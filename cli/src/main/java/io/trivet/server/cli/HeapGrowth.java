@@ -7,9 +7,8 @@ import java.lang.management.MemoryUsage;
 import javax.management.NotificationEmitter;
 
 /**
- * Keeps garbage from growing the heap. The serial collector of JDK 17 collects the old generation before it grows much.
- * JDK 25's waits until the heap has reached its limit, so a node that needs 20 MB would eventually take 512 MB. Other
- * collectors are left alone.
+ * Keeps garbage from growing the heap. The serial collector leaves the old generation alone until the heap has reached its limit, so a
+ * node that needs 20 MB would eventually take 512 MB. Other collectors need no help.
  */
 final class HeapGrowth {
     /** A smaller old generation is not worth a pause. */

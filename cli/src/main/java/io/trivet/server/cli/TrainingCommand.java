@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 /**
  * {@code trivet training-run}: starts three nodes in this process, on free ports of the loopback interface. They form a
  * cluster, serve a {@link Load} and a few commands, and stop. The build uses this: the JVM archives the classes that
- * were loaded (JEP 350), and from JDK 25 on the profiles of their methods (JEP 515). {@code bin/trivet} starts a node
+ * were loaded (JEP 483), and the profiles of their methods (JEP 515). {@code bin/trivet} starts a node
  * from that archive. As the nodes share one JVM, it profiles the work of both a leader and a follower.
  */
 @Command(name = "training-run", hidden = true, description = "For the build: runs a training workload for the JVM.")

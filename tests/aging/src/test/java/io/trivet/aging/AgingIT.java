@@ -97,7 +97,6 @@ class AgingIT {
                 "-XX:+UseSerialGC",
                 "-Xmx2g",
                 "-Djdk.httpclient.keepalive.timeout=3", // the clients close their spare connections during a census
-                "-XX:+IgnoreUnrecognizedVMOptions",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",

@@ -24,7 +24,7 @@ final class CpuTime {
                 .mapToLong(thread ->
                         Long.parseLong(read(thread.resolve("schedstat")).split(" ", 2)[0]))
                 .sum();
-        return 1_000 * Libc.INSTANCE.clock() - ofJvm;
+        return 1_000 * Libc.clock() - ofJvm;
     }
 
     private static String read(Path file) {

@@ -20,8 +20,7 @@ final class Jvm {
 
     static void measure(Figures.Builder figures) throws IOException, JMException {
         System.gc(); // the second collection frees what cleaners and soft references have kept
-        figures.add(
-                Resource.NATIVE_MEMORY, "allocated", Libc.INSTANCE.mallinfo2().allocatedBytes() >> 10);
+        figures.add(Resource.NATIVE_MEMORY, "allocated", Libc.allocatedBytes() >> 10);
         String histogram = (String) ManagementFactory.getPlatformMBeanServer()
                 .invoke(
                         new ObjectName("com.sun.management:type=DiagnosticCommand"),

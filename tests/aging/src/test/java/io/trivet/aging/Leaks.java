@@ -1,6 +1,5 @@
 package io.trivet.aging;
 
-import com.sun.jna.Native;
 import io.trivet.server.Node;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.metrics.Metrics;
@@ -8,6 +7,7 @@ import io.trivet.statemachine.HeldView;
 import io.trivet.testing.RawHttp2;
 import io.trivet.torture.cluster.Unchecked;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class Leaks implements Runnable {
             kept.add(Cluster.store(node).hold());
         }
         kept.add(new short[200][2_000]);
-        Native.malloc(3 << 20);
+        Arena.global().allocate(3 << 20);
         Internals.find(node, Metrics.class).counter("trivet.leak", "A planted leak", "name", name);
         RawHttp2 watcher = RawHttp2.connect(node.endpoint(), Cluster.ROOT_TOKEN);
         watcher.get("/v1/watch?prefix=leak");

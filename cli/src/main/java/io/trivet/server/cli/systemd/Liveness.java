@@ -104,9 +104,8 @@ final class Liveness {
             }
         }
 
-        @SuppressWarnings("deprecation") // JDK 17 has no threadId
         private void run() {
-            id = Thread.currentThread().getId();
+            id = Thread.currentThread().threadId();
             hasRun.set(true);
         }
     }

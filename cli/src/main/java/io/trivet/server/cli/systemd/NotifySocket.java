@@ -1,10 +1,17 @@
 package io.trivet.server.cli.systemd;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Library;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLong;
-import com.sun.jna.Platform;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout.PathElement;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.StructLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +22,6 @@ import org.slf4j.LoggerFactory;
 /** Sends the messages of sd_notify(3). They are Unix datagrams, which the JDK lacks. Thread-safe, and never blocks. */
 final class NotifySocket implements Consumer<String> {
     private static final Logger LOG = LoggerFactory.getLogger(NotifySocket.class);
-    private static final String JNA_PATH = "jna.boot.library.path";
 
     // Linux's values, on x86-64 and ARM64
     private static final short AF_UNIX = 1;
@@ -23,28 +29,35 @@ final class NotifySocket implements Consumer<String> {
     private static final int SOCK_CLOEXEC = 0x80000;
     private static final int MSG_DONTWAIT = 0x40;
 
-    interface Libc extends Library {
-        int socket(int domain, int type, int protocol) throws LastErrorException;
+    private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
+    private static final long ERRNO = CALL_STATE.byteOffset(PathElement.groupElement("errno"));
 
-        NativeLong sendto(int socket, byte[] message, NativeLong length, int flags, byte[] address, int addressLength)
-                throws LastErrorException;
-    }
-
-    private final Libc libc;
+    private final MethodHandle sendto = function(
+            "sendto", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT));
+    private final MemorySegment state = Arena.ofAuto().allocate(CALL_STATE);
     private final int socket;
-    private final byte[] address;
+    private final MemorySegment address;
     private boolean isFailing;
 
     /** @param name a path, or an abstract name after {@code @} */
     NotifySocket(String name) {
-        if (System.getProperty(JNA_PATH)
-                == null) { // or JNA would unpack its library into the user's home: the data directory
-            System.setProperty(JNA_PATH, System.getProperty("java.library.path") + "/" + Platform.RESOURCE_PREFIX);
-            System.setProperty("jna.tmpdir", System.getProperty("java.io.tmpdir"));
+        MethodHandle open = function("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+        socket = (int) call(open, state, AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0); // if that fails, so does each message
+        address = Arena.ofAuto().allocateFrom(JAVA_BYTE, address(name));
+    }
+
+    @SuppressWarnings("restricted") // the launcher enables native access
+    private static MethodHandle function(String name, FunctionDescriptor type) {
+        Linker c = Linker.nativeLinker();
+        return c.downcallHandle(c.defaultLookup().findOrThrow(name), type, Linker.Option.captureCallState("errno"));
+    }
+
+    private static long call(MethodHandle function, Object... arguments) {
+        try {
+            return ((Number) function.invokeWithArguments(arguments)).longValue();
+        } catch (Throwable e) { // a C function throws nothing
+            throw new LinkageError(function.toString(), e);
         }
-        libc = Native.load(Libc.class);
-        socket = libc.socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-        address = address(name);
     }
 
     /** Encodes a name as a {@code struct sockaddr_un}. */
@@ -60,15 +73,14 @@ final class NotifySocket implements Consumer<String> {
     /** Drops the message if systemd's queue is full. */
     @Override
     public synchronized void accept(String message) {
-        byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
-        try {
-            libc.sendto(socket, bytes, new NativeLong(bytes.length), MSG_DONTWAIT, address, address.length);
-            isFailing = false;
-        } catch (LastErrorException e) {
-            if (!isFailing) {
-                LOG.warn("cannot notify systemd: {}", e.getMessage());
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment text = arena.allocateFrom(JAVA_BYTE, message.getBytes(StandardCharsets.UTF_8));
+            long sent =
+                    call(sendto, state, socket, text, text.byteSize(), MSG_DONTWAIT, address, (int) address.byteSize());
+            if (sent < 0 && !isFailing) {
+                LOG.warn("cannot notify systemd: errno {}", state.get(JAVA_INT, ERRNO));
             }
-            isFailing = true;
+            isFailing = sent < 0;
         }
     }
 }

@@ -50,12 +50,7 @@ final class ImportInput implements Closeable {
                 throw notKept(directory, e);
             }
         };
-        return new ImportInput(copy, new TeeInputStream(pipe, kept) {
-            @Override
-            public int available() { // on JDK 17, the stream of a named pipe would seek, and fail
-                return 0;
-            }
-        });
+        return new ImportInput(copy, new TeeInputStream(pipe, kept));
     }
 
     private static IOException notKept(Path directory, IOException cause) {

@@ -52,7 +52,6 @@ class EtcdPermissionsIT {
 
     /** A client of the gateway; without a user if the token is empty. */
     private record Client(URI address, String token) {
-        /** etcd's errors have trailers, on which an assertion in the HttpClient of JDK 17 fails. */
         Response send(String path, Map<String, ?> body) throws IOException {
             HttpURLConnection call =
                     (HttpURLConnection) address.resolve("/v3/" + path).toURL().openConnection();

@@ -46,7 +46,7 @@ record Checkout(Path root, List<Integer> ports) {
                 USERS_OUTPUT
                         + """
                 case " $* " in
-                  " -version ") echo 'openjdk version "17.0.1" 2021-10-19' >&2 ;;
+                  " -version ") echo 'openjdk version "25.0.1" 2025-10-21' >&2 ;;
                   *" cluster-script "*)
                     while [ "$1" != cluster-script ]; do shift; done
                     JAVA_HOME='JDK' exec 'PROJECT/bin/trivet' "$@" ;;

@@ -11,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 /** Classes come from the archives that the build has made for this JVM, and not one by one from the JARs. */
 @Tag("release:tools")
@@ -26,9 +24,8 @@ class ClassArchiveIT {
         assertTrue(Files.exists(Path.of("../../cli/target/lib/trivet-keys.jsa")), "commands for keys have no archive");
     }
 
-    /** Such a JVM loads all archived classes at its start, so they show what the training run has used. */
+    /** The JVM loads all archived classes at its start, so they show what the training run has used. */
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_25)
     void when_theJvmIsTrained_then_itHasServedKubernetes_overTls() {
         for (String type : List.of("TransactionResponse", "LongRange", "WatchCall")) {
             assertIsArchived("io.trivet.server.http.etcd." + type, "bin/trivet", "--version");
@@ -38,7 +35,6 @@ class ClassArchiveIT {
 
     /** The launcher has the JVM ignore what it does not know, which would hide an option that was renamed. */
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_25)
     void when_aNodeStarts_then_theJvmKnowsAllItsOptions() {
         Map<String, String> strict = Map.of("TRIVET_JAVA_OPTS", "-XX:-IgnoreUnrecognizedVMOptions");
         Tool started = Tool.run(LIMIT, strict, List.of("bin/trivet", "server", "--help"));

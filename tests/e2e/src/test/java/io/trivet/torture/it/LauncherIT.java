@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("gate:tools")
 class LauncherIT {
     private static final String PLAYED_VERSION = Checkout.USERS_OUTPUT + """
-            if [ "$1" = -version ]; then echo 'openjdk version "17.0.1" 2021-10-19' >&2; exit; fi
+            if [ "$1" = -version ]; then echo 'openjdk version "25.0.1" 2025-10-21' >&2; exit; fi
             """;
 
     private static Checkout checkout;
@@ -206,7 +206,7 @@ class LauncherIT {
         assertFalse(tool.messages().contains("[warning]"), tool::toString);
     }
 
-    /** What JDK 25 is given for a node. The script sees made-up files in place of the kernel's, in a namespace of its own. */
+    /** What the JVM is given for a node. The script sees made-up files in place of the kernel's, in a namespace of its own. */
     private static List<String> optionsOfNode(Path kernel, String groups, Map<String, String> files)
             throws IOException {
         Files.createDirectories(kernel.resolve("cgroup"));
@@ -247,7 +247,7 @@ class LauncherIT {
         Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
         Files.writeString(java, "#!/usr/bin/env bash\n" + Checkout.USERS_OUTPUT + "echo \"$LC_ALL\"\n");
         assertTrue(java.toFile().setExecutable(true));
-        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.9\"\n");
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         Map<String, String> environment =
                 Map.of("JAVA_HOME", home.toString(), "LC_ALL", "", "LC_CTYPE", "", "LANG", locale);
         assertEquals(
@@ -307,7 +307,7 @@ class LauncherIT {
     @Test
     void when_javaIsMissingOrOld_then_oneSentenceSaysSo(@TempDir Path home) throws IOException {
         Map<String, String> environment = Map.of("JAVA_HOME", home.toString());
-        String missing = "there is no java in JAVA_HOME, which is " + home + "; install a JDK, 17 or newer\n";
+        String missing = "there is no java in JAVA_HOME, which is " + home + "; install a JDK, 25 or newer\n";
         assertEquals(
                 "trivet: " + missing, checkout.run(environment, "bin/snapshot").messages());
         assertEquals("bench: " + missing, checkout.run(environment, "bin/bench").messages());
@@ -320,13 +320,13 @@ class LauncherIT {
                 """);
         assertTrue(java.toFile().setExecutable(true));
         String old =
-                "trivet: " + java + " is Java %s; install a JDK, 17 or newer, and set JAVA_HOME to its directory\n";
+                "trivet: " + java + " is Java %s; install a JDK, 25 or newer, and set JAVA_HOME to its directory\n";
         assertEquals(
                 old.formatted("1.8.0_392"),
                 checkout.run(environment, "bin/trivet").messages());
 
-        Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"11.0.2\"\n");
+        Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"21.0.2\"\n");
         assertEquals(
-                old.formatted("11.0.2"), checkout.run(environment, "bin/trivet").messages());
+                old.formatted("21.0.2"), checkout.run(environment, "bin/trivet").messages());
     }
 }
