@@ -292,49 +292,35 @@ final class Applier {
     }
 
     private static Outcome execute(Command command, long index, ApplyBatch pending) {
-        if (command instanceof Command.Put put) {
-            return put(put, pending);
-        } else if (command instanceof Command.Delete delete) {
-            return delete(delete, pending);
-        } else if (command instanceof Command.Transaction transaction) {
-            return new TransactionRun(pending).run(transaction);
-        } else if (command instanceof Command.Lock lock) {
-            return pending.locking().lock(lock);
-        } else if (command instanceof Command.RenewLock renew) {
-            return pending.locking().renew(renew);
-        } else if (command instanceof Command.KeepWaiting keep) {
-            return pending.locking().keepWaiting(keep);
-        } else if (command instanceof Command.GrantLease grant) {
-            return grant.lease() != 0 && pending.leases().lease(grant.lease()) != null
-                    ? pending.rejected(Reason.LEASE_EXISTS)
-                    : leased(pending.grantLease(grant), pending);
-        } else if (command instanceof Command.RenewLease renew) {
-            Lease lease = pending.leases().lease(renew.lease());
-            return lease == null
-                    ? pending.rejected(Reason.LEASE_NOT_FOUND)
-                    : leased(pending.leases().renew(pending.batch(), lease), pending);
-        } else if (command instanceof Command.RevokeLease end) {
-            return new Expiration(pending).revoke(end.lease());
-        } else if (command instanceof Command.Expire expire) {
-            return new Expiration(pending).expire(expire);
-        } else if (command instanceof Command.CreateToken create) {
-            return new TokenChanges(pending).create(create, index);
-        } else if (command instanceof Command.ChangeToken change) {
-            return new TokenChanges(pending).change(change, index);
-        } else if (command instanceof Command.DeleteToken delete) {
-            return new TokenChanges(pending).delete(delete);
-        } else if (command instanceof Command.StoreWallDeadlines deadlines) {
-            return new TokenChanges(pending).store(deadlines);
-        } else if (command instanceof Command.RequireTokens require) {
-            return new AccountChanges(pending).require(require);
-        } else if (command instanceof Command.ChangeAccounts change) {
-            return new AccountChanges(pending).change(change, index);
-        } else if (command instanceof Command.ChangeMembers change) {
-            return changeMembers(change.membership(), index, pending);
-        } else if (command instanceof Command.RaiseLevel raise) {
-            return raiseLevel(raise.level(), pending);
-        }
-        throw new AssertionError(command);
+        return switch (command) {
+            case Command.Put put -> put(put, pending);
+            case Command.Delete delete -> delete(delete, pending);
+            case Command.Transaction transaction -> new TransactionRun(pending).run(transaction);
+            case Command.Lock lock -> pending.locking().lock(lock);
+            case Command.RenewLock renew -> pending.locking().renew(renew);
+            case Command.KeepWaiting keep -> pending.locking().keepWaiting(keep);
+            case Command.GrantLease grant ->
+                grant.lease() != 0 && pending.leases().lease(grant.lease()) != null
+                        ? pending.rejected(Reason.LEASE_EXISTS)
+                        : leased(pending.grantLease(grant), pending);
+            case Command.RenewLease renew -> {
+                Lease lease = pending.leases().lease(renew.lease());
+                yield lease == null
+                        ? pending.rejected(Reason.LEASE_NOT_FOUND)
+                        : leased(pending.leases().renew(pending.batch(), lease), pending);
+            }
+            case Command.RevokeLease end -> new Expiration(pending).revoke(end.lease());
+            case Command.Expire expire -> new Expiration(pending).expire(expire);
+            case Command.CreateToken create -> new TokenChanges(pending).create(create, index);
+            case Command.ChangeToken change -> new TokenChanges(pending).change(change, index);
+            case Command.DeleteToken delete -> new TokenChanges(pending).delete(delete);
+            case Command.StoreWallDeadlines deadlines -> new TokenChanges(pending).store(deadlines);
+            case Command.RequireTokens require -> new AccountChanges(pending).require(require);
+            case Command.ChangeAccounts change -> new AccountChanges(pending).change(change, index);
+            case Command.ChangeMembers change -> changeMembers(change.membership(), index, pending);
+            case Command.RaiseLevel raise -> raiseLevel(raise.level(), pending);
+            default -> throw new AssertionError(command);
+        };
     }
 
     private static boolean readsDatabase(Command command) {

@@ -247,14 +247,12 @@ final class TransactionRun {
     }
 
     private static boolean holds(Comparison comparison, @Nullable KeyRecord record) {
-        if (comparison instanceof Comparison.Exists exists) {
-            return exists.exists() == (record != null);
-        } else if (comparison instanceof Comparison.ValueIs value) {
-            return record != null && value.holds(record.value());
-        } else if (comparison instanceof Comparison.NumberIs number) {
-            return number.relation().holds(record == null ? 0 : number(record, number.field()), number.number());
-        }
-        throw new AssertionError(comparison);
+        return switch (comparison) {
+            case Comparison.Exists exists -> exists.exists() == (record != null);
+            case Comparison.ValueIs value -> record != null && value.holds(record.value());
+            case Comparison.NumberIs number ->
+                number.relation().holds(record == null ? 0 : number(record, number.field()), number.number());
+        };
     }
 
     private static long number(KeyRecord record, Comparison.Field field) {
@@ -267,33 +265,30 @@ final class TransactionRun {
     }
 
     private OperationResult apply(Operation operation) {
-        if (operation instanceof Operation.Put put) {
-            return put(put);
-        } else if (operation instanceof Operation.Append append) {
-            byte[] key = appended(append.prefix());
-            if (row(key) != null) { // a client chose this name
-                throw new RejectedException(Reason.KEY_EXISTS);
+        return switch (operation) {
+            case Operation.Put put -> put(put);
+            case Operation.Append append -> {
+                byte[] key = appended(append.prefix());
+                if (row(key) != null) { // a client chose this name
+                    throw new RejectedException(Reason.KEY_EXISTS);
+                }
+                put(key, append.contentType(), append.value(), append.lifetime());
+                yield new OperationResult.Appended(key);
             }
-            put(key, append.contentType(), append.value(), append.lifetime());
-            return new OperationResult.Appended(key);
-        } else if (operation instanceof Operation.Add add) {
-            return new OperationResult.Added(add(add));
-        } else if (operation instanceof Operation.Delete delete) {
-            return delete(delete);
-        } else if (operation instanceof Operation.DeleteRange delete) {
-            return isLarge && delete.limit() == 0 ? sweep(delete) : delete(delete);
-        } else if (operation instanceof Operation.Get get) {
-            byte[] row = row(get.key());
-            return new OperationResult.Got(get.key(), row == null ? null : addToResponse(get.key(), row));
-        } else if (operation instanceof Operation.ListRange list) {
-            return list(list);
-        } else if (operation instanceof Operation.Select select) {
-            return select(select);
-        } else if (operation instanceof Operation.Nested nested) {
-            List<OperationResult> results = new ArrayList<>();
-            return new OperationResult.Nested(apply(nested.transaction(), results), results);
-        }
-        throw new AssertionError(operation);
+            case Operation.Add add -> new OperationResult.Added(add(add));
+            case Operation.Delete delete -> delete(delete);
+            case Operation.DeleteRange delete -> isLarge && delete.limit() == 0 ? sweep(delete) : delete(delete);
+            case Operation.Get get -> {
+                byte[] row = row(get.key());
+                yield new OperationResult.Got(get.key(), row == null ? null : addToResponse(get.key(), row));
+            }
+            case Operation.ListRange list -> list(list);
+            case Operation.Select select -> select(select);
+            case Operation.Nested nested -> {
+                List<OperationResult> results = new ArrayList<>();
+                yield new OperationResult.Nested(apply(nested.transaction(), results), results);
+            }
+        };
     }
 
     private byte @Nullable [] row(byte[] key) {

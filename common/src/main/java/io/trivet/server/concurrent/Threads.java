@@ -8,7 +8,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Creates pools of named daemon threads, which exit after they have been idle for a while. */
 public final class Threads {
@@ -31,12 +30,7 @@ public final class Threads {
 
     /** Names threads {@code name-1}, {@code name-2}, … */
     public static ThreadFactory named(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return Thread.ofPlatform().name(name + "-", 1).daemon().factory();
     }
 
     /**

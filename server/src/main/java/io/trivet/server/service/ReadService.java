@@ -153,18 +153,17 @@ public final class ReadService {
 
     private Read past(byte[] key, long revision) {
         PastRead past = store.readAt(key, revision);
-        if (past instanceof PastRead.At at) {
-            return at.read();
-        } else if (past instanceof PastRead.Compacted compacted) {
-            throw new FailureException(new Failure.Compacted(
-                    compacted.compactedRevision(),
-                    "revision " + revision + " is compacted; the oldest that can be read is "
-                            + compacted.compactedRevision()));
-        } else if (past instanceof PastRead.Future future) {
-            throw new FailureException(new Failure.Invalid(
-                    "future_revision",
-                    "revision " + revision + " does not exist yet; the newest is " + future.revision()));
-        }
-        throw new AssertionError(past);
+        return switch (past) {
+            case PastRead.At at -> at.read();
+            case PastRead.Compacted compacted ->
+                throw new FailureException(new Failure.Compacted(
+                        compacted.compactedRevision(),
+                        "revision " + revision + " is compacted; the oldest that can be read is "
+                                + compacted.compactedRevision()));
+            case PastRead.Future future ->
+                throw new FailureException(new Failure.Invalid(
+                        "future_revision",
+                        "revision " + revision + " does not exist yet; the newest is " + future.revision()));
+        };
     }
 }

@@ -24,11 +24,8 @@ public final class Worker implements AutoCloseable {
 
     /** The thread starts with the first task. */
     public Worker(String name) {
-        this.thread = Executors.newSingleThreadExecutor(tasks -> {
-            Thread daemon = new Thread(tasks, name);
-            daemon.setDaemon(true);
-            return daemon;
-        });
+        this.thread = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name(name).daemon().factory());
     }
 
     public void submit(Task task) {

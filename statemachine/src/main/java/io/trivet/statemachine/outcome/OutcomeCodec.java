@@ -72,59 +72,56 @@ public final class OutcomeCodec {
     }
 
     private static void encode(Outcome outcome, ByteWriter out) {
-        if (outcome instanceof Outcome.Written written) {
-            out.unsignedByte(WRITTEN).number(written.revision()).bool(written.created());
-        } else if (outcome instanceof Outcome.Deleted deleted) {
-            out.unsignedByte(DELETED).number(deleted.revision()).bool(deleted.existed());
-        } else if (outcome instanceof Outcome.ConditionFailed refused) {
-            out.unsignedByte(REFUSED).number(refused.revision()).number(refused.modRevision());
-        } else if (outcome instanceof Outcome.Compacted compacted) {
-            out.unsignedByte(COMPACTED).number(compacted.revision()).number(compacted.compactedRevision());
-        } else if (outcome instanceof Outcome.MembersChanged members) {
-            out.unsignedByte(MEMBERS_CHANGED).number(members.revision()).bool(members.changed());
-        } else if (outcome instanceof Outcome.Transacted transacted) {
-            out.unsignedByte(TRANSACTED).number(transacted.revision()).bool(transacted.succeeded());
-            out.list(transacted.results(), OperationResult::write);
-        } else if (outcome instanceof Outcome.NotPossible rejected) {
-            out.unsignedByte(REJECTED)
-                    .number(rejected.revision())
-                    .unsignedByte(rejected.reason().ordinal())
-                    .count(rejected.operation());
-        } else if (outcome instanceof Outcome.Replayed replayed) {
-            encode(replayed.before(), out.unsignedByte(REPLAYED).number(replayed.revision()));
-        } else if (outcome instanceof Outcome.Evicted evicted) {
-            out.unsignedByte(EVICTED).number(evicted.revision()).bool(evicted.succeeded());
-        } else if (outcome instanceof Outcome.KeyReused reused) {
-            out.unsignedByte(KEY_REUSED).number(reused.revision());
-        } else if (outcome instanceof Outcome.LevelRaised raised) {
-            out.unsignedByte(LEVEL_RAISED).number(raised.revision()).unsignedByte(raised.level());
-        } else if (outcome instanceof Outcome.Leased leased) {
-            out.unsignedByte(LEASED)
-                    .number(leased.revision())
-                    .number(leased.lease())
-                    .text(leased.ttl());
-            leased.expiry().write(out);
-        } else if (outcome instanceof Outcome.RecordsDeleted deleted) {
-            out.unsignedByte(RECORDS_DELETED).number(deleted.revision()).number(deleted.records());
-        } else if (outcome instanceof Outcome.Locked locked) {
-            out.unsignedByte(LOCKED)
-                    .number(locked.revision())
-                    .number(locked.fencingToken())
-                    .text(locked.ttl());
-        } else if (outcome instanceof Outcome.LockHeld held) {
-            out.unsignedByte(HELD).number(held.revision()).part(row -> RecordCodec.write(held.record(), row));
-        } else if (outcome instanceof Outcome.LockQueued waiting) {
-            out.unsignedByte(WAITING).number(waiting.revision());
-        } else if (outcome instanceof Outcome.TokenWritten written) {
-            out.unsignedByte(TOKEN_WRITTEN).number(written.revision());
-        } else if (outcome instanceof Outcome.Checked checked) {
-            out.unsignedByte(CHECKED).number(checked.revision()).number(checked.index());
-        } else if (outcome instanceof Outcome.Migrated migrated) {
-            out.unsignedByte(MIGRATED).number(migrated.revision());
-        } else if (outcome instanceof Outcome.OutOfSpace refusal) {
-            out.unsignedByte(OUT_OF_SPACE).number(refusal.revision()).text(refusal.shortage());
-        } else {
-            throw new AssertionError(outcome);
+        switch (outcome) {
+            case Outcome.Written written ->
+                out.unsignedByte(WRITTEN).number(written.revision()).bool(written.created());
+            case Outcome.Deleted deleted ->
+                out.unsignedByte(DELETED).number(deleted.revision()).bool(deleted.existed());
+            case Outcome.ConditionFailed refused ->
+                out.unsignedByte(REFUSED).number(refused.revision()).number(refused.modRevision());
+            case Outcome.Compacted compacted ->
+                out.unsignedByte(COMPACTED).number(compacted.revision()).number(compacted.compactedRevision());
+            case Outcome.MembersChanged members ->
+                out.unsignedByte(MEMBERS_CHANGED).number(members.revision()).bool(members.changed());
+            case Outcome.Transacted transacted -> {
+                out.unsignedByte(TRANSACTED).number(transacted.revision()).bool(transacted.succeeded());
+                out.list(transacted.results(), OperationResult::write);
+            }
+            case Outcome.NotPossible rejected ->
+                out.unsignedByte(REJECTED)
+                        .number(rejected.revision())
+                        .unsignedByte(rejected.reason().ordinal())
+                        .count(rejected.operation());
+            case Outcome.Replayed replayed ->
+                encode(replayed.before(), out.unsignedByte(REPLAYED).number(replayed.revision()));
+            case Outcome.Evicted evicted ->
+                out.unsignedByte(EVICTED).number(evicted.revision()).bool(evicted.succeeded());
+            case Outcome.KeyReused reused -> out.unsignedByte(KEY_REUSED).number(reused.revision());
+            case Outcome.LevelRaised raised ->
+                out.unsignedByte(LEVEL_RAISED).number(raised.revision()).unsignedByte(raised.level());
+            case Outcome.Leased leased -> {
+                out.unsignedByte(LEASED)
+                        .number(leased.revision())
+                        .number(leased.lease())
+                        .text(leased.ttl());
+                leased.expiry().write(out);
+            }
+            case Outcome.RecordsDeleted deleted ->
+                out.unsignedByte(RECORDS_DELETED).number(deleted.revision()).number(deleted.records());
+            case Outcome.Locked locked ->
+                out.unsignedByte(LOCKED)
+                        .number(locked.revision())
+                        .number(locked.fencingToken())
+                        .text(locked.ttl());
+            case Outcome.LockHeld held ->
+                out.unsignedByte(HELD).number(held.revision()).part(row -> RecordCodec.write(held.record(), row));
+            case Outcome.LockQueued waiting -> out.unsignedByte(WAITING).number(waiting.revision());
+            case Outcome.TokenWritten written -> out.unsignedByte(TOKEN_WRITTEN).number(written.revision());
+            case Outcome.Checked checked ->
+                out.unsignedByte(CHECKED).number(checked.revision()).number(checked.index());
+            case Outcome.Migrated migrated -> out.unsignedByte(MIGRATED).number(migrated.revision());
+            case Outcome.OutOfSpace refusal ->
+                out.unsignedByte(OUT_OF_SPACE).number(refusal.revision()).text(refusal.shortage());
         }
     }
 

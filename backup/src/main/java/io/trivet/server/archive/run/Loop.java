@@ -48,8 +48,8 @@ final class Loop {
         this.task = task;
         this.step = step;
         this.maxBackoff = maxBackoff;
-        this.thread = new Thread(this::run, "trivet-archive: " + task);
-        thread.setDaemon(true);
+        this.thread =
+                Thread.ofPlatform().name("trivet-archive: " + task).daemon().unstarted(this::run);
         thread.setUncaughtExceptionHandler((crashed, failure) -> crash.completeExceptionally(failure));
     }
 

@@ -91,9 +91,7 @@ public final class Launcher {
     public static void exitWithScript() {
         Long pid = Long.getLong(PID);
         if (pid != null) {
-            Thread thread = new Thread(() -> follow(pid), "trivet-launcher");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().name("trivet-launcher").daemon().start(() -> follow(pid));
         }
     }
 

@@ -392,30 +392,26 @@ public final class ErrorResponses {
     }
 
     private static Problem problem(Failure failure) {
-        if (failure instanceof Failure.Unavailable unavailable) {
-            return unavailable(unavailable);
-        } else if (failure instanceof Failure.Unknown unknown) {
-            return new Problem(504, "outcome_unknown", "The outcome of the write is unknown", unknown.detail());
-        } else if (failure instanceof Failure.Late late) {
-            return new Problem(504, "timeout", "The response was not ready in time", late.detail());
-        } else if (failure instanceof Failure.Compacted compacted) {
-            return new Problem(410, "compacted", "That past is compacted", compacted.detail());
-        } else if (failure instanceof Failure.Conflict conflict) {
-            return new Problem(409, conflict.code(), "The members are not changed", conflict.detail());
-        } else if (failure instanceof Failure.Missing missing) {
-            return new Problem(404, missing.code(), "There is no such member", missing.detail());
-        } else if (failure instanceof Failure.Invalid refused) {
-            return new Problem(400, refused.code(), "The request cannot be met", refused.detail());
-        } else if (failure instanceof Failure.Unauthenticated unauthenticated) {
-            return new Problem(401, "unauthenticated", "A valid token is needed", unauthenticated.detail());
-        } else if (failure instanceof Failure.Forbidden forbidden) {
-            return new Problem(403, "forbidden", "The token does not allow this", forbidden.detail());
-        } else if (failure instanceof Failure.Busy busy) {
-            return new Problem(429, busy.code(), "The node does this already", busy.detail());
-        } else if (failure instanceof Failure.Failed failed) {
-            return new Problem(500, failed.code(), "The node could not do it", failed.detail());
-        }
-        throw new AssertionError(failure);
+        return switch (failure) {
+            case Failure.Unavailable unavailable -> unavailable(unavailable);
+            case Failure.Unknown unknown ->
+                new Problem(504, "outcome_unknown", "The outcome of the write is unknown", unknown.detail());
+            case Failure.Late late -> new Problem(504, "timeout", "The response was not ready in time", late.detail());
+            case Failure.Compacted compacted ->
+                new Problem(410, "compacted", "That past is compacted", compacted.detail());
+            case Failure.Conflict conflict ->
+                new Problem(409, conflict.code(), "The members are not changed", conflict.detail());
+            case Failure.Missing missing ->
+                new Problem(404, missing.code(), "There is no such member", missing.detail());
+            case Failure.Invalid refused ->
+                new Problem(400, refused.code(), "The request cannot be met", refused.detail());
+            case Failure.Unauthenticated unauthenticated ->
+                new Problem(401, "unauthenticated", "A valid token is needed", unauthenticated.detail());
+            case Failure.Forbidden forbidden ->
+                new Problem(403, "forbidden", "The token does not allow this", forbidden.detail());
+            case Failure.Busy busy -> new Problem(429, busy.code(), "The node does this already", busy.detail());
+            case Failure.Failed failed -> new Problem(500, failed.code(), "The node could not do it", failed.detail());
+        };
     }
 
     private static Problem unavailable(Failure.Unavailable failure) {

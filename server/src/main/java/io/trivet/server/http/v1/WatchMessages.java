@@ -70,23 +70,21 @@ final class WatchMessages {
     }
 
     private byte[] of(Message message) {
-        if (message instanceof Watch.Changes changes) {
-            return changes(changes.set(), changes.changes());
-        } else if (message instanceof Watch.State state) {
-            return format.state(state.revision(), state.records());
-        } else if (message instanceof Watch.Synced synced) {
-            lastId = synced.revision();
-            return format.synced(lastId);
-        } else if (message instanceof Watch.Reset) {
-            return format.reset();
-        } else if (message instanceof Watch.Begun begun) {
-            return format.progress(begun.revision());
-        } else if (message instanceof Watch.WatchEnd end) {
-            byte[] last = unfinished > 0 ? finished() : NOTHING;
-            ended = true;
-            return lastId >= end.revision() ? last : joined(last, format.progress(end.revision()));
-        }
-        throw new AssertionError(message);
+        return switch (message) {
+            case Watch.Changes changes -> changes(changes.set(), changes.changes());
+            case Watch.State state -> format.state(state.revision(), state.records());
+            case Watch.Synced synced -> {
+                lastId = synced.revision();
+                yield format.synced(lastId);
+            }
+            case Watch.Reset _ -> format.reset();
+            case Watch.Begun begun -> format.progress(begun.revision());
+            case Watch.WatchEnd end -> {
+                byte[] last = unfinished > 0 ? finished() : NOTHING;
+                ended = true;
+                yield lastId >= end.revision() ? last : joined(last, format.progress(end.revision()));
+            }
+        };
     }
 
     private byte[] changes(ChangeSet set, List<KeyChange> all) {
