@@ -185,19 +185,19 @@ final class Start {
     }
 
     private Refusal refusal(Exception failure) {
-        if (failure instanceof Refusal refusal) {
-            return refusal;
-        } else if (failure instanceof AccessDeniedException denied) {
-            return Reason.UNUSABLE_DIRECTORY.because(
-                    "permission denied for " + denied.getFile() + "; give it to the node's user", denied);
-        } else if (failure instanceof NewerFormatException) {
-            return Reason.OTHER_FORMAT.because(String.valueOf(failure.getMessage()), failure);
-        }
-        return Reason.STORAGE.because(
-                "the node cannot start from "
-                        + config.dataDir().toAbsolutePath().normalize() + ": "
-                        + Threads.unwrap(failure).getMessage(),
-                failure);
+        return switch (failure) {
+            case Refusal refusal -> refusal;
+            case AccessDeniedException denied ->
+                Reason.UNUSABLE_DIRECTORY.because(
+                        "permission denied for " + denied.getFile() + "; give it to the node's user", denied);
+            case NewerFormatException _ -> Reason.OTHER_FORMAT.because(String.valueOf(failure.getMessage()), failure);
+            default ->
+                Reason.STORAGE.because(
+                        "the node cannot start from "
+                                + config.dataDir().toAbsolutePath().normalize() + ": "
+                                + Threads.unwrap(failure).getMessage(),
+                        failure);
+        };
     }
 
     /**

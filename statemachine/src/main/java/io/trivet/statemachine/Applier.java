@@ -27,6 +27,7 @@ import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -209,7 +210,7 @@ final class Applier {
         }
         pending.advance(entry.index(), entry.term());
         pending.finishDeletion();
-        return outcomes;
+        return Collections.unmodifiableList(outcomes);
     }
 
     private static List<byte[]> keys(List<Write> writes) {

@@ -16,20 +16,15 @@ final class Failures {
     private Failures() {}
 
     static ExitCode exitCode(Exception failure) {
-        if (failure instanceof ConfigException || failure instanceof TlsException) {
-            return ExitCode.CONFIGURATION;
-        } else if (failure instanceof Refusal e) {
-            return e.exitCode();
-        } else if (failure instanceof BackupException e) {
-            return e.exitCode();
-        } else if (failure instanceof ArchiveException e) {
-            return e.exitCode();
-        } else if (failure instanceof BucketException e) {
-            return new ArchiveException(e).exitCode();
-        } else if (failure instanceof ClusterException || failure instanceof TrivetException) {
-            return ExitCode.CLUSTER;
-        }
-        return ExitCode.INTERNAL;
+        return switch (failure) {
+            case ConfigException _, TlsException _ -> ExitCode.CONFIGURATION;
+            case Refusal e -> e.exitCode();
+            case BackupException e -> e.exitCode();
+            case ArchiveException e -> e.exitCode();
+            case BucketException e -> new ArchiveException(e).exitCode();
+            case ClusterException _, TrivetException _ -> ExitCode.CLUSTER;
+            default -> ExitCode.INTERNAL;
+        };
     }
 
     /** Describes a failure: only the message for an expected one, and also the type for an unexpected one. */

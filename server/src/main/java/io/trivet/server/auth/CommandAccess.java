@@ -23,28 +23,22 @@ public final class CommandAccess {
     }
 
     private static void require(Command command, Authorization authorization) {
-        if (command instanceof Command.Put put) {
-            authorization.require(Access.WRITE_ONLY, KeyRange.ofKey(put.key()));
-        } else if (command instanceof Command.Delete delete) {
-            authorization.require(Access.WRITE, KeyRange.ofKey(delete.key()));
-        } else if (command instanceof Command.Transaction transaction) {
-            transaction.comparisons().forEach(comparison -> authorization.require(Access.READ, comparison.range()));
-            transaction.operations().forEach(operation -> require(operation, authorization));
-            authorization.markChecked(); // there may be none
-        } else if (command instanceof Command.Lock lock) {
-            authorization.require(Access.WRITE, KeyRange.ofKey(lock.key()));
-        } else if (command instanceof Command.RenewLock renew) {
-            authorization.require(Access.WRITE, KeyRange.ofKey(renew.key()));
-        } else if (command instanceof Command.GrantLease
-                || command instanceof Command.RenewLease
-                || command instanceof Command.RevokeLease) {
-            authorization.requireSome(Access.WRITE_ONLY);
-        } else if (command instanceof Command.Compact) {
-            authorization.require(Access.WRITE, KeyRange.ALL); // a client that may delete all keys may compact
-        } else if (command instanceof Command.RequireTokens) {
-            authorization.requireRoot();
-        } else {
-            authorization.require(Access.ADMIN, null);
+        switch (command) {
+            case Command.Put put -> authorization.require(Access.WRITE_ONLY, KeyRange.ofKey(put.key()));
+            case Command.Delete delete -> authorization.require(Access.WRITE, KeyRange.ofKey(delete.key()));
+            case Command.Transaction transaction -> {
+                transaction.comparisons().forEach(comparison -> authorization.require(Access.READ, comparison.range()));
+                transaction.operations().forEach(operation -> require(operation, authorization));
+                authorization.markChecked(); // there may be none
+            }
+            case Command.Lock lock -> authorization.require(Access.WRITE, KeyRange.ofKey(lock.key()));
+            case Command.RenewLock renew -> authorization.require(Access.WRITE, KeyRange.ofKey(renew.key()));
+            case Command.GrantLease _, Command.RenewLease _, Command.RevokeLease _ ->
+                authorization.requireSome(Access.WRITE_ONLY);
+            case Command.Compact _ ->
+                authorization.require(Access.WRITE, KeyRange.ALL); // a client that may delete all keys may compact
+            case Command.RequireTokens _ -> authorization.requireRoot();
+            default -> authorization.require(Access.ADMIN, null);
         }
     }
 

@@ -128,14 +128,12 @@ final class ReturningWrites {
     }
 
     private static Operation asRead(Operation operation) {
-        if (operation instanceof Operation.Put put) {
-            return new Operation.Get(put.key());
-        } else if (operation instanceof Operation.Delete delete) {
-            return new Operation.Get(delete.key());
-        } else if (operation instanceof Operation.DeleteRange delete) {
-            return new Operation.Select(delete.range(), 0, RangeFilter.ALL);
-        }
-        return operation;
+        return switch (operation) {
+            case Operation.Put put -> new Operation.Get(put.key());
+            case Operation.Delete delete -> new Operation.Get(delete.key());
+            case Operation.DeleteRange delete -> new Operation.Select(delete.range(), 0, RangeFilter.ALL);
+            default -> operation;
+        };
     }
 
     private static FailureException late() {

@@ -60,7 +60,7 @@ class ReturningWritesTest {
         WriteService service = new WriteService(log.access(new ManualScheduler(), WRITES));
         Write write = new Write(new Command.Transaction(List.of(), List.of(new Operation.Get(KEY)), List.of()));
         for (int i = 0; i < WRITES; i++) {
-            var unused = service.write(write, Duration.ofSeconds(5), Runnable::run);
+            var _ = service.write(write, Duration.ofSeconds(5), Runnable::run);
         }
     }
 

@@ -33,14 +33,11 @@ public sealed interface Lifetime {
 
     /** Writes what {@link #read} reads. */
     static void write(Lifetime lifetime, ByteWriter out) {
-        if (lifetime instanceof Kept) {
-            out.unsignedByte(1);
-        } else if (lifetime instanceof Ttl ttl) {
-            out.unsignedByte(2).number(ttl.ttlMillis());
-        } else if (lifetime instanceof OfLease of) {
-            out.unsignedByte(3).number(of.lease());
-        } else {
-            throw new AssertionError(lifetime); // FOREVER is never encoded
+        switch (lifetime) {
+            case Kept _ -> out.unsignedByte(1);
+            case Ttl ttl -> out.unsignedByte(2).number(ttl.ttlMillis());
+            case OfLease of -> out.unsignedByte(3).number(of.lease());
+            default -> throw new AssertionError(lifetime); // FOREVER is never encoded
         }
     }
 

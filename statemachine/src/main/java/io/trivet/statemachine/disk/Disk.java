@@ -159,16 +159,13 @@ public final class Disk {
 
     /** Why something failed, for the end of a sentence that names the file: some exceptions say nothing but its name. */
     public static String reason(IOException e) {
-        if (e instanceof NoSuchFileException) {
-            return "there is no such file or directory";
-        } else if (e instanceof FileAlreadyExistsException) {
-            return "it exists already";
-        } else if (e instanceof AccessDeniedException) {
-            return "permission denied";
-        } else if (e instanceof FileSystemException failure && failure.getReason() != null) {
-            return failure.getReason();
-        }
-        return e.getMessage() == null ? e.toString() : e.getMessage();
+        return switch (e) {
+            case NoSuchFileException _ -> "there is no such file or directory";
+            case FileAlreadyExistsException _ -> "it exists already";
+            case AccessDeniedException _ -> "permission denied";
+            case FileSystemException failure when failure.getReason() != null -> failure.getReason();
+            default -> e.getMessage() == null ? e.toString() : e.getMessage();
+        };
     }
 
     /** Deletes a directory recursively, if it exists. */

@@ -6,6 +6,7 @@ import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.storage.Database.Batch;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
@@ -101,7 +102,7 @@ public record CompactedDeletions(long since, List<Deletion> entries) {
         for (int i = 0; i < branches.size(); i++) {
             fitted.addAll(fit(branches.get(i), (budget - fitted.size()) / (branches.size() - i)));
         }
-        return fitted;
+        return Collections.unmodifiableList(fitted);
     }
 
     /** Splits sorted entries by the byte after their common prefix. An entry that ends there is a branch of its own. */

@@ -96,7 +96,7 @@ final class Aftermath {
                 wrong.add(item.path("key").asText() + " was written before " + now + ", and has " + modified);
             }
         }
-        return wrong;
+        return List.copyOf(wrong);
     }
 
     /**

@@ -47,18 +47,18 @@ public record PeerResponse(Result result, String reason, String message, byte[] 
     public static PeerResponse failed(Throwable thrown) {
         Failure failure = Failure.of(thrown);
         String message = String.valueOf(thrown.getMessage());
-        if (failure instanceof Failure.Unavailable unavailable) {
-            return new PeerResponse(Result.UNAVAILABLE, unavailable.cause().name(), message, NOTHING);
-        } else if (failure instanceof Failure.Late) {
-            return new PeerResponse(Result.UNAVAILABLE, LATE, message, NOTHING);
-        } else if (failure instanceof Failure.Conflict conflict) {
-            return new PeerResponse(Result.REFUSED, conflict.code().toUpperCase(Locale.ROOT), message, NOTHING);
-        } else if (failure instanceof Failure.Missing missing) {
-            return new PeerResponse(Result.REFUSED, missing.code().toUpperCase(Locale.ROOT), message, NOTHING);
-        } else if (failure instanceof Failure.Unauthenticated) {
-            return new PeerResponse(Result.REFUSED, MemberRefusal.TOKEN_CHANGED.name(), message, NOTHING);
-        }
-        return new PeerResponse(Result.UNKNOWN, "", message, NOTHING);
+        return switch (failure) {
+            case Failure.Unavailable unavailable ->
+                new PeerResponse(Result.UNAVAILABLE, unavailable.cause().name(), message, NOTHING);
+            case Failure.Late _ -> new PeerResponse(Result.UNAVAILABLE, LATE, message, NOTHING);
+            case Failure.Conflict conflict ->
+                new PeerResponse(Result.REFUSED, conflict.code().toUpperCase(Locale.ROOT), message, NOTHING);
+            case Failure.Missing missing ->
+                new PeerResponse(Result.REFUSED, missing.code().toUpperCase(Locale.ROOT), message, NOTHING);
+            case Failure.Unauthenticated _ ->
+                new PeerResponse(Result.REFUSED, MemberRefusal.TOKEN_CHANGED.name(), message, NOTHING);
+            case null, default -> new PeerResponse(Result.UNKNOWN, "", message, NOTHING);
+        };
     }
 
     /**

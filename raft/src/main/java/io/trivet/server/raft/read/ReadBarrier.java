@@ -162,20 +162,25 @@ final class ReadBarrier {
 
     private void finish(Result result, long startedAt, List<PendingRead> served) {
         isFailing = result != Result.CONFIRMED;
-        if (result == Result.CONFIRMED) {
-            confirmedAt = startedAt;
-            everConfirmed = true;
-            served.forEach(read -> read.future().complete(null));
-            startNextRound();
-        } else if (result == Result.RETRY) {
-            requeue(served);
-            retryLater.execute(this::startRound);
-        } else if (result == Result.NO_LEADER) {
-            startRound();
-            fail(served, FailureException.noLeader("the cluster has no leader now"));
-        } else {
-            startRound();
-            fail(served, FailureException.stopping());
+        switch (result) {
+            case CONFIRMED -> {
+                confirmedAt = startedAt;
+                everConfirmed = true;
+                served.forEach(read -> read.future().complete(null));
+                startNextRound();
+            }
+            case RETRY -> {
+                requeue(served);
+                retryLater.execute(this::startRound);
+            }
+            case NO_LEADER -> {
+                startRound();
+                fail(served, FailureException.noLeader("the cluster has no leader now"));
+            }
+            case STOPPING -> {
+                startRound();
+                fail(served, FailureException.stopping());
+            }
         }
     }
 

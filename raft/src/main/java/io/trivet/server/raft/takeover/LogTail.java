@@ -146,14 +146,13 @@ record LogTail(
             return false;
         }
         AccountChange change = ((Command.ChangeAccounts) command).change();
-        if (change instanceof AccountChange.PutUser put) {
-            return put.id().equals(id);
-        } else if (change instanceof AccountChange.DeleteUser delete) {
-            return delete.id().equals(id);
-        } else if (change instanceof AccountChange.PutRole put) {
-            return mayHaveRole(token, put.role().name());
-        }
-        return change instanceof AccountChange.DeleteRole delete && mayHaveRole(token, delete.name());
+        return switch (change) {
+            case AccountChange.PutUser put -> put.id().equals(id);
+            case AccountChange.DeleteUser delete -> delete.id().equals(id);
+            case AccountChange.PutRole put -> mayHaveRole(token, put.role().name());
+            case AccountChange.DeleteRole delete -> mayHaveRole(token, delete.name());
+            default -> false;
+        };
     }
 
     private static boolean mayHaveRole(@Nullable Token token, String role) {

@@ -30,7 +30,7 @@ class ClosurePoolTest {
             return;
         }
         JRaftGlobals.stopNode(GROUP, () -> {
-            var unused = ThreadPoolsFactory.runInThread(GROUP, snapshotDone::join);
+            var _ = ThreadPoolsFactory.runInThread(GROUP, snapshotDone::join);
             stopTogether(nodes - 1);
         });
     }

@@ -89,13 +89,12 @@ final class EtcdWrites {
 
     /** The subjects of a command, for the audit log. */
     private static List<AuditSubject> subjects(Command command) {
-        if (command instanceof Command.Put put) {
-            return List.of(AuditSubject.ofKey(put.key()));
-        } else if (command instanceof Command.Delete delete) {
-            return List.of(AuditSubject.ofKey(delete.key()));
-        } else if (command instanceof Command.Transaction transaction) {
-            return AuditSubject.of(transaction, transaction.operations().toList());
-        }
-        return List.of(AuditSubject.none());
+        return switch (command) {
+            case Command.Put put -> List.of(AuditSubject.ofKey(put.key()));
+            case Command.Delete delete -> List.of(AuditSubject.ofKey(delete.key()));
+            case Command.Transaction transaction ->
+                AuditSubject.of(transaction, transaction.operations().toList());
+            default -> List.of(AuditSubject.none());
+        };
     }
 }

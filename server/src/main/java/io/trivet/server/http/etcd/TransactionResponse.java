@@ -61,21 +61,23 @@ final class TransactionResponse {
         revision = hasWritten(result) ? last : revision;
         ResponseHeader header =
                 ResponseHeader.newBuilder().setRevision(revision).build();
-        if (result instanceof OperationResult.Put put) {
-            return ResponseOp.newBuilder().setResponsePut(put(put, header)).build();
-        } else if (result instanceof OperationResult.Deleted deleted) {
-            return ResponseOp.newBuilder()
-                    .setResponseDeleteRange(deleted(deleted, header))
-                    .build();
-        } else if (result instanceof OperationResult.Selected selected) {
-            RangeResponse.Builder range = RangeResponse.newBuilder()
-                    .setHeader(header)
-                    .setMore(selected.more())
-                    .setCount(selected.count());
-            selected.items().forEach(item -> range.addKvs(record(item)));
-            return ResponseOp.newBuilder().setResponseRange(range).build();
-        }
-        throw new AssertionError(result);
+        return switch (result) {
+            case OperationResult.Put put ->
+                ResponseOp.newBuilder().setResponsePut(put(put, header)).build();
+            case OperationResult.Deleted deleted ->
+                ResponseOp.newBuilder()
+                        .setResponseDeleteRange(deleted(deleted, header))
+                        .build();
+            case OperationResult.Selected selected -> {
+                RangeResponse.Builder range = RangeResponse.newBuilder()
+                        .setHeader(header)
+                        .setMore(selected.more())
+                        .setCount(selected.count());
+                selected.items().forEach(item -> range.addKvs(record(item)));
+                yield ResponseOp.newBuilder().setResponseRange(range).build();
+            }
+            default -> throw new AssertionError(result);
+        };
     }
 
     static PutResponse put(OperationResult.Put put, ResponseHeader header) {

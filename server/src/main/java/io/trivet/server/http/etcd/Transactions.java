@@ -19,6 +19,7 @@ import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -145,7 +146,7 @@ final class Transactions {
         if (message.getPrevKv()) {
             options.add(Option.RETURN_PREVIOUS);
         }
-        return options;
+        return Collections.unmodifiableSet(options);
     }
 
     Operation delete(DeleteRangeRequest message) {

@@ -182,7 +182,7 @@ public final class JsonObject {
             throw wrong(name, "must be text in double quotes");
         }
         try {
-            int unused = Utf8.encodedLength(text.textValue()); // throws where getBytes would write a question mark
+            var _ = Utf8.encodedLength(text.textValue()); // throws where getBytes would write a question mark
             return text.textValue();
         } catch (IllegalArgumentException e) {
             throw wrong(name, "holds half of a surrogate pair, which is no character");

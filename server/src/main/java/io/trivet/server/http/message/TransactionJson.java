@@ -116,7 +116,7 @@ public final class TransactionJson {
         if (all.isEmpty()) {
             throw relations.wrong("", "compares nothing; give lt, le, gt, ge or ne");
         }
-        return all;
+        return List.copyOf(all);
     }
 
     private List<Operation> operations(List<JsonObject> list) {
@@ -243,42 +243,48 @@ public final class TransactionJson {
 
     private static void write(JsonGenerator json, OperationResult result, long revision, long clusterMillis)
             throws IOException {
-        if (result instanceof OperationResult.Put put) {
-            json.writeStringField("op", "put");
-            json.writeBooleanField("created", put.created());
-            json.writeNumberField("mod_revision", revision);
-            Item previous = put.previous();
-            if (previous != null) {
-                json.writeFieldName("previous");
-                write(json, previous, true, clusterMillis);
+        switch (result) {
+            case OperationResult.Put put -> {
+                json.writeStringField("op", "put");
+                json.writeBooleanField("created", put.created());
+                json.writeNumberField("mod_revision", revision);
+                Item previous = put.previous();
+                if (previous != null) {
+                    json.writeFieldName("previous");
+                    write(json, previous, true, clusterMillis);
+                }
             }
-        } else if (result instanceof OperationResult.Appended appended) {
-            json.writeStringField("op", "append");
-            RecordJson.write(json, "key", appended.key());
-        } else if (result instanceof OperationResult.Added added) {
-            json.writeStringField("op", "add");
-            json.writeNumberField("value", added.value());
-        } else if (result instanceof OperationResult.Deleted deleted) {
-            json.writeStringField("op", "delete");
-            json.writeNumberField("deleted", deleted.count());
-            if (!deleted.records().isEmpty()) {
-                write(json, "previous", deleted.records(), true, clusterMillis);
+            case OperationResult.Appended appended -> {
+                json.writeStringField("op", "append");
+                RecordJson.write(json, "key", appended.key());
             }
-        } else if (result instanceof OperationResult.Got got) {
-            KeyRecord record = got.record();
-            json.writeStringField("op", "get");
-            json.writeFieldName("record");
-            if (record == null) {
-                json.writeNull();
-            } else {
-                write(json, new Item(got.key(), record), true, clusterMillis);
+            case OperationResult.Added added -> {
+                json.writeStringField("op", "add");
+                json.writeNumberField("value", added.value());
             }
-        } else if (result instanceof OperationResult.Listed listed) {
-            json.writeStringField("op", "list");
-            write(json, "items", listed.items(), listed.values(), clusterMillis);
-            json.writeBooleanField("more", listed.more());
-        } else {
-            throw new AssertionError(result);
+            case OperationResult.Deleted deleted -> {
+                json.writeStringField("op", "delete");
+                json.writeNumberField("deleted", deleted.count());
+                if (!deleted.records().isEmpty()) {
+                    write(json, "previous", deleted.records(), true, clusterMillis);
+                }
+            }
+            case OperationResult.Got got -> {
+                KeyRecord record = got.record();
+                json.writeStringField("op", "get");
+                json.writeFieldName("record");
+                if (record == null) {
+                    json.writeNull();
+                } else {
+                    write(json, new Item(got.key(), record), true, clusterMillis);
+                }
+            }
+            case OperationResult.Listed listed -> {
+                json.writeStringField("op", "list");
+                write(json, "items", listed.items(), listed.values(), clusterMillis);
+                json.writeBooleanField("more", listed.more());
+            }
+            default -> throw new AssertionError(result);
         }
     }
 

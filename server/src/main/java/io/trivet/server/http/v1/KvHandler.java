@@ -141,18 +141,22 @@ public final class KvHandler {
     private static Response written(Outcome result, Request request) {
         Map<String, String> headers = new LinkedHashMap<>();
         Outcome outcome = Idempotency.requireDone(result, headers);
-        if (outcome instanceof Outcome.Written written) {
-            headers.put("ETag", EntityTags.of(written.revision()));
-            return Response.empty(written.created() ? 201 : 204, headers);
-        } else if (outcome instanceof Outcome.Deleted deleted) {
-            headers.put("Kv-Deleted", deleted.existed() ? "1" : "0");
-            return Response.empty(204, headers);
-        } else if (outcome instanceof Outcome.ConditionFailed failed) {
-            if (failed.modRevision() != 0) {
-                headers.put("ETag", EntityTags.of(failed.modRevision()));
+        return switch (outcome) {
+            case Outcome.Written written -> {
+                headers.put("ETag", EntityTags.of(written.revision()));
+                yield Response.empty(written.created() ? 201 : 204, headers);
             }
-            throw ErrorResponses.preconditionFailed(EntityTags.refusal(request.header("If-Match")), headers);
-        }
-        throw new AssertionError(outcome);
+            case Outcome.Deleted deleted -> {
+                headers.put("Kv-Deleted", deleted.existed() ? "1" : "0");
+                yield Response.empty(204, headers);
+            }
+            case Outcome.ConditionFailed failed -> {
+                if (failed.modRevision() != 0) {
+                    headers.put("ETag", EntityTags.of(failed.modRevision()));
+                }
+                throw ErrorResponses.preconditionFailed(EntityTags.refusal(request.header("If-Match")), headers);
+            }
+            default -> throw new AssertionError(outcome);
+        };
     }
 }

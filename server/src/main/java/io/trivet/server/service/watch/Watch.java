@@ -134,6 +134,7 @@ public final class Watch implements AutoCloseable {
 
     /** Deterministic, so that sets of watches have the same order each time a simulation is replayed. */
     @Override
+    @SuppressWarnings("EqualsHashCode") // a watch equals only itself
     public int hashCode() {
         return Long.hashCode(number);
     }

@@ -159,7 +159,7 @@ public final class Injection {
 
     /** Waits for some time, or until the run ends. */
     public void hold(Duration time) {
-        boolean unused = Unchecked.get(() -> stop.await(time.toMillis(), TimeUnit.MILLISECONDS));
+        var _ = Unchecked.get(() -> stop.await(time.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /**

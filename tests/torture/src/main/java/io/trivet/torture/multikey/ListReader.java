@@ -42,7 +42,7 @@ final class ListReader {
             page.path("items").forEach(item -> items.add(item(item)));
             if (!page.path("more").asBoolean()) {
                 session.recordResponse(session.node(), new Listing(prefix, options, pages, items), revision, start);
-                return items;
+                return List.copyOf(items);
             }
             session.changeNode();
             reply = session.node()

@@ -25,7 +25,7 @@ public final class Burst {
         long start = System.nanoTime();
         for (int i = 0; i < count; i++) {
             acquire(permits, 1, i);
-            CompletableFuture<?> unused = call.apply(i).whenComplete((reply, failure) -> permits.release());
+            var _ = call.apply(i).whenComplete((reply, failure) -> permits.release());
         }
         acquire(permits, inFlight, count);
         return Duration.ofNanos(System.nanoTime() - start);
