@@ -37,6 +37,11 @@
           <groupId>com.alipay.sofa</groupId>
           <artifactId>hessian</artifactId>
         </exclusion>
+        <!-- For JRaft's own log storage, which is not used. -->
+        <exclusion>
+          <groupId>net.java.dev.jna</groupId>
+          <artifactId>jna</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
