@@ -42,7 +42,10 @@ final class NotifySocket implements Consumer<String> {
     /** @param name a path, or an abstract name after {@code @} */
     NotifySocket(String name) {
         MethodHandle open = function("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
-        socket = (int) call(open, state, AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0); // if that fails, so does each message
+        socket = (int) call(open, state, AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        if (socket < 0) {
+            throw new IllegalStateException("cannot open a socket to notify systemd: " + lastError());
+        }
         address = Arena.ofAuto().allocateFrom(JAVA_BYTE, address(name));
     }
 
@@ -52,9 +55,16 @@ final class NotifySocket implements Consumer<String> {
         return c.downcallHandle(c.defaultLookup().findOrThrow(name), type, Linker.Option.captureCallState("errno"));
     }
 
-    private static long call(MethodHandle function, Object... arguments) {
+    @SuppressWarnings("restricted")
+    private String lastError() {
+        MethodHandle strerror = function("strerror", FunctionDescriptor.of(ADDRESS, JAVA_INT));
+        MemorySegment text = (MemorySegment) call(strerror, state, state.get(JAVA_INT, ERRNO));
+        return text.reinterpret(Long.MAX_VALUE).getString(0);
+    }
+
+    private static Object call(MethodHandle function, Object... arguments) {
         try {
-            return ((Number) function.invokeWithArguments(arguments)).longValue();
+            return function.invokeWithArguments(arguments);
         } catch (Throwable e) { // a C function throws nothing
             throw new LinkageError(function.toString(), e);
         }
@@ -75,10 +85,10 @@ final class NotifySocket implements Consumer<String> {
     public synchronized void accept(String message) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment text = arena.allocateFrom(JAVA_BYTE, message.getBytes(StandardCharsets.UTF_8));
-            long sent =
+            long sent = (long)
                     call(sendto, state, socket, text, text.byteSize(), MSG_DONTWAIT, address, (int) address.byteSize());
             if (sent < 0 && !isFailing) {
-                LOG.warn("cannot notify systemd: errno {}", state.get(JAVA_INT, ERRNO));
+                LOG.warn("cannot notify systemd: {}", lastError());
             }
             isFailing = sent < 0;
         }
