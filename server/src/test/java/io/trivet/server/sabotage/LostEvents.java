@@ -23,7 +23,7 @@ public final class LostEvents {
     /** Whether this node leads and did not the last time, or the other way round. */
     public static boolean hasChanged(Object reads) {
         try {
-            boolean leads = ((ReplicatedLog) field(field(reads, "keys"), "log")).isLeader();
+            boolean leads = ((ReplicatedLog) field(field(reads, "access"), "log")).isLeader();
             return LED.getAndSet(leads) != leads;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
