@@ -29,7 +29,6 @@
   <properties>
     <!-- The client runs inside other programs, which choose their Java and their Jackson. -->
     <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- The oldest that works: Spring Boot 2.7 has it. -->
     <jackson.oldest.version>2.13.5</jackson.oldest.version>
     <!-- A program that chooses another jackson-databind must get the jackson-core that fits it. -->

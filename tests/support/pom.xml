@@ -28,4 +28,9 @@
       <scope>provided</scope>
     </dependency>
   </dependencies>
+
+  <properties>
+    <!-- The client's tests also run on its oldest Java. -->
+    <maven.compiler.release>17</maven.compiler.release>
+  </properties>
 </project>
