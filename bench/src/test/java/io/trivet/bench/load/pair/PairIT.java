@@ -68,8 +68,9 @@ class PairIT {
                 assertTrue(
                         !line.workload().writes() || build.path("median_millis").asDouble() >= SYNC_MILLIS,
                         line + ": " + build);
-                assertTrue(
+                assertTrue( // reading etcd's counter allocates about as much as a lone operation, and not always the same
                         line.workload() != Workload.CREATE_6K
+                                || line.operations() == 1
                                 || build.path("allocated_kb").asDouble() > 3 * 60,
                         "each member holds the values: " + build);
             }
