@@ -64,6 +64,7 @@ class AuthenticatorTest {
     private final ManualScheduler clock = new ManualScheduler();
     private final List<Supplier<Command>> unapplied = new ArrayList<>();
     private @Nullable FailureException withoutQuorum;
+    private @Nullable Duration staleness;
     private long clusterMillis;
 
     /** The log's entries have the wall clock 0. */
@@ -94,6 +95,11 @@ class AuthenticatorTest {
                 }
                 catchUp();
                 return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public @Nullable Duration staleness() {
+                return staleness;
             }
 
             @Override
@@ -429,5 +435,46 @@ class AuthenticatorTest {
         String secret = login("user", "password").join();
 
         assertEquals("user", withToken(secret, false).join().caller().name());
+    }
+
+    @Test
+    void when_aNodeIsStale_then_aStoredTokenIsNotConfirmed() throws Exception {
+        start("auth.root_token=" + ROOT_TOKEN);
+        commitToken(0);
+        Authorization stored = withToken(SECRET, true).join();
+        assertThrows(FailureException.class, stored::requireConfirmed);
+        withToken(ROOT_TOKEN, false).join().requireConfirmed();
+
+        staleness = Duration.ZERO;
+        stored.requireConfirmed();
+    }
+
+    @Test
+    void when_aStaleNodeHasTheUserRoot_then_itMayHaveMissedThatAuthenticationIsOn() {
+        Authorization open = withToken(null, false).join();
+        assertTrue(open.usesAnyLease());
+        open.requireConfirmed();
+
+        commitRoot();
+        catchUp();
+        assertThrows(FailureException.class, open::requireConfirmed);
+        staleness = Duration.ZERO;
+        open.requireConfirmed();
+    }
+
+    @Test
+    void when_authenticationIsOnWithoutTheUserRoot_then_itNeedsARootToken() {
+        assertFalse(store.accounts().needsRootToken());
+        commit(new AccountChange.Enable(true));
+        catchUp();
+        assertTrue(store.accounts().needsRootToken());
+        commitRoot();
+        catchUp();
+        assertFalse(store.accounts().needsRootToken());
+    }
+
+    private void commitRoot() {
+        commit(new AccountChange.PutUser(
+                ID, "root", Secrets.hash(SECRET), new AccountChange.Login(new byte[] {1}, 1, List.of("root"))));
     }
 }

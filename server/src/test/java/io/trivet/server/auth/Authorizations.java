@@ -19,4 +19,19 @@ public final class Authorizations {
         Caller caller = new Caller("t", "", InetAddress.getLoopbackAddress());
         return new Authorization(caller, new Permissions(List.of(allow), false), isCurrent::getAsBoolean);
     }
+
+    /** Returns an authorization that is current as far as the node knows, which no leader has confirmed. */
+    public static Authorization unconfirmed() {
+        return new Authorization(ALL.caller(), Permissions.ALL, new Authorization.Grant() {
+            @Override
+            public boolean isCurrent() {
+                return true;
+            }
+
+            @Override
+            public boolean isConfirmed() {
+                return false;
+            }
+        });
+    }
 }

@@ -119,6 +119,7 @@ class CommandAccessTest {
                 new Command.Lock(bytes("w/1"), new LockRequest(bytes("id"), new byte[0], "", lease, ""), false),
                         Set.of(7L),
                 new Command.RenewLock(bytes("w/1"), 1, 1_000, "1s"), Set.of(),
+                new Command.GrantLease(0, 1_000, "1s"), Set.of(),
                 new Command.RenewLease(7), Set.of(7L),
                 new Command.RevokeLease(7), Set.of(7L));
 

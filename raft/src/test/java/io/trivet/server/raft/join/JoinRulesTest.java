@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.directory.AgeBump;
 import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
@@ -26,6 +27,8 @@ import io.trivet.statemachine.command.Member;
 import io.trivet.statemachine.command.Membership;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -47,6 +50,8 @@ class JoinRulesTest {
     private static final Incarnation FORMED = new Incarnation("f", List.of(member(1), member(2), member(3)), null, 0);
     private static final Member VACANT = member(1).joined("");
     private static final Member MOVED = new Member("n1", "", "host9:1", "host9:2");
+
+    private static final String ROOT_TOKEN = "auth.root_token=the-root-token-of-this-test";
 
     private final List<String> settings = new ArrayList<>();
     private NodeIdentity self = empty("n1", "new");
@@ -160,6 +165,42 @@ class JoinRulesTest {
     }
 
     @Test
+    void when_onlySomeNodesHaveARootToken_then_theyFollowNoOrderOfTheOthers() throws Exception {
+        NodeConfig open = config(3);
+        NodeConfig closed = config(3, ROOT_TOKEN);
+        Introduction fromAnyClient = ClusterJoin.newcomer(open, empty("n2", "x"), Holder.THIS_NODE);
+        Introduction fromRoot = ClusterJoin.newcomer(closed, empty("n2", "x"), Holder.THIS_NODE);
+        assertTrue(JoinRules.followsOrder(open, fromAnyClient));
+        assertTrue(JoinRules.followsOrder(closed, fromRoot));
+        assertFalse(JoinRules.followsOrder(closed, fromAnyClient));
+        assertFalse(JoinRules.followsOrder(open, founder("n2")));
+
+        Introduction unordered = ClusterJoin.newcomer(closed, empty("n3", "y"), Holder.NONE);
+        assertWaits("which has a root token, unlike this node", next(founder("n2"), unordered));
+        settings.add(ROOT_TOKEN);
+        assertWaits("has not seen trivet init yet", next(founder("n2"), unordered));
+    }
+
+    @Test
+    void when_foundersWereRestored_then_aClockThatGivesTheBackupsAgeChoosesTheFirstRevision() throws Exception {
+        AgeBump fromTheFuture = new AgeBump(7, Instant.now().plus(Duration.ofDays(1)), 0, Instant.now());
+        AgeBump fromThePast = new AgeBump(7, Instant.now().minus(Duration.ofDays(1)), 0, Instant.now());
+        self = self.with(State.NEW, "backup:one").with(fromTheFuture);
+        Introduction second = restored("n2", fromTheFuture);
+        assertWaits("cannot tell the age of the backup", next(second, restored("n3", fromTheFuture)));
+
+        Introduction third = restored("n3", fromThePast);
+        assertEquals(
+                AgeBump.firstRevision(List.of(third.identity().bump())).orElseThrow(),
+                next(second, third).admitted().incarnation().firstRevision());
+    }
+
+    private Introduction restored(String id, AgeBump bump) throws Exception {
+        return ClusterJoin.newcomer(
+                config(3), empty(id, "of " + id).with(State.NEW, "backup:one").with(bump), order);
+    }
+
+    @Test
     void when_foundersWereRestored_then_allMustHaveTheSameBackup_andNeedNoSetting() throws Exception {
         settings.add("cluster.form=false");
         order = Holder.NONE;
@@ -234,7 +275,7 @@ class JoinRulesTest {
                 new Introduction(open.identity(), open.membership(), open.level(), true, 7, "n2", true, true, false);
         assertRefused(Reason.CONFIGURATION, () -> next(guarded));
 
-        settings.add("auth.root_token=the-root-token-of-this-test");
+        settings.add(ROOT_TOKEN);
         assertEquals(next(open), next(guarded));
     }
 

@@ -357,6 +357,14 @@ class VoterReconcilerTest implements MemberSource {
 
     /** The entry may still be committed when its client has given up. */
     @Test
+    void when_aChangeIsInFlightThatKeepsAMember_then_itGetsItsVote() {
+        desired = membership("n1", "n2", "n3");
+        reconciler.propose(desired, soon());
+        reconciler.run();
+        assertEquals(List.of("addVoter 127.0.0.1:3"), steps);
+    }
+
+    @Test
     void when_aRemovalIsInFlight_then_itsMemberGetsNoVote_evenAfterTheDeadline() {
         desired = membership("n1", "n2", "n3");
         CompletableFuture<Outcome> removal = reconciler.propose(membership("n1", "n2"), soon());

@@ -13,6 +13,7 @@ import io.trivet.server.http.message.Response;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.command.Permission.Access;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -97,5 +98,24 @@ class RuleTest {
         Authorization owner = Authorizations.of(() -> true);
         owner.requireAdminOr(true);
         assertSame(DONE, Rule.IN_HANDLER.checked(DONE, null, owner, false));
+    }
+
+    @Test
+    void when_noLeaderHasConfirmedAToken_then_itGetsNoData_butStillLearnsOfTheNode() {
+        Authorization caller = Authorizations.unconfirmed();
+        RuntimeException missing = new IllegalArgumentException("there is no such key");
+        assertThrows(FailureException.class, () -> Rule.READ_KEY.checked(DONE, null, caller, false));
+        assertThrows(FailureException.class, () -> Rule.READ_KEY.checked(null, missing, caller, false));
+
+        for (Rule rule : List.of(Rule.ANY_TOKEN, Rule.OPERATE_ALONE)) {
+            assertSame(DONE, rule.checked(DONE, null, caller, false));
+            assertThrows(CompletionException.class, () -> rule.checked(null, missing, caller, false));
+        }
+        for (Throwable cause : List.of(FailureException.noLeader(""), FailureException.late(""))) {
+            assertSame(
+                    cause,
+                    assertThrows(CompletionException.class, () -> Rule.READ_KEY.checked(null, cause, caller, false))
+                            .getCause());
+        }
     }
 }
