@@ -206,9 +206,9 @@ case_mistakes() {
 
   say "a setting that stops a node"
   not upgrade --set config.auth.root_token_file=/missing --no-hooks --timeout 20s
-  eventually prints /missing kubectl describe pod trivet-2
+  eventually prints 'cannot read the root token' kubectl describe pod trivet-2
   helm rollback trivet --wait
-  refused /missing upgrade --set config.auth.root_token_file=/missing
+  refused 'cannot read the root token' upgrade --set config.auth.root_token_file=/missing
 
   say "a pod that is no member"
   kubectl scale statefulset trivet --replicas 4
