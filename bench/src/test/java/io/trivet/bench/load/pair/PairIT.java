@@ -68,7 +68,8 @@ class PairIT {
                 assertTrue(
                         !line.workload().writes() || build.path("median_millis").asDouble() >= SYNC_MILLIS,
                         line + ": " + build);
-                assertTrue( // reading etcd's counter allocates about as much as a lone operation, and not always the same
+                // Reading etcd's counter allocates about as much as a lone operation, and not always the same.
+                assertTrue(
                         line.workload() != Workload.CREATE_6K
                                 || line.operations() == 1
                                 || build.path("allocated_kb").asDouble() > 3 * 60,
