@@ -64,7 +64,7 @@ class LauncherIT {
             Files.createFile(folder.resolve(module).resolve("pom.xml"));
         }
         Files.createFile(folder.resolve("pom.xml"));
-        assertEquals(List.of("building", "making"), preparations(own));
+        assertEquals(List.of("building", "making", "training"), preparations(own));
         assertEquals(List.of(), preparations(own));
 
         makeNewest(folder, "raft/pom.xml");
@@ -72,7 +72,7 @@ class LauncherIT {
         assertEquals(List.of(), preparations(own));
 
         makeNewest(folder, "cli/target/lib/trivet-raft.jar");
-        assertEquals(List.of("making"), preparations(own));
+        assertEquals(List.of("making", "training"), preparations(own));
         assertEquals(List.of(), preparations(own));
     }
 
