@@ -3,6 +3,10 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.etcd.RangeResponse;
+import io.trivet.etcd.RangeRequest;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
@@ -20,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 class UnreadResponsesTest {
     private static final int MIB = 1 << 20;
     private static final int LIMIT_MIB = 16;
+
+    /** A client that reads nothing for this long has stalled. */
+    private static final Duration STALLED = Duration.ofSeconds(6);
 
     private TestNode node;
     private final List<RawHttp2> stalled = new ArrayList<>();
@@ -73,18 +80,62 @@ class UnreadResponsesTest {
     /** Each takes buffers, however short it is. */
     @Test
     @Tag("gate")
-    void when_manyTinyResponsesAreUnread_then_othersAreServed_andFurtherOnesRefused() throws Exception {
+    void when_manyTinyResponsesAreUnread_then_othersAreServed() throws Exception {
         put("tiny", 3_000);
         RawHttp2 client = connect();
         for (int i = 0; i < 2_000; i++) {
             client.request("GET", "/v1/kv/tiny", 0);
         }
+        Poll.until(() -> node.metric("trivet_http_unread_bytes") > LIMIT_MIB * MIB / 3.0);
 
-        Poll.until(() -> {
-            assertEquals(200, node.status("GET", "/v1/kv/large", null));
-            client.request("GET", "/v1/kv/tiny", 0);
-            return hasReset();
-        });
+        assertEquals(200, node.status("GET", "/v1/kv/large", null));
+    }
+
+    /** The connection is a proxy's, and other clients of the proxy go on. */
+    @Test
+    @Tag("gate")
+    void when_aConnectionHasStalledWithLargeResponses_then_itsSmallRequestsAreServed() throws Exception {
+        RawHttp2 proxy = connect();
+        for (int i = 0; i < 2 * LIMIT_MIB; i++) {
+            proxy.request("GET", "/v1/kv/large", 0);
+        }
+        Poll.pause(STALLED);
+
+        int stream = proxy.request("PUT", "/v1/kv/tiny", 1);
+        proxy.send(RawHttp2.DATA, RawHttp2.END_STREAM, stream, "v");
+
+        RawHttp2.Frame frame = proxy.next();
+        while (frame.stream() != stream || frame.type() == RawHttp2.WINDOW_UPDATE) {
+            frame = proxy.next();
+        }
+        assertEquals(RawHttp2.HEADERS, frame.type());
+        assertEquals("v", node.send("GET", "/v1/kv/tiny", null).body());
+    }
+
+    @Test
+    @Tag("gate")
+    void when_aClientPausesInAList_whileUploadsWait_then_itsListCompletes() throws Exception {
+        put("larger", MIB);
+        try (RawGrpc reader = new RawGrpc(node.port());
+                RawHttp uploading = new RawHttp(node.port());
+                RawHttp waiting = new RawHttp(node.port())) {
+            RangeRequest all = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("l"))
+                    .setRangeEnd(ByteString.copyFromUtf8("m"))
+                    .build();
+            int list = reader.request(RawGrpc.RANGE, all);
+            reader.awaitBeginning(list);
+            String head = "POST /v1/txn HTTP/1.1\r\nHost: x\r\nContent-Length: " + 8 * MIB + "\r\n\r\n";
+            uploading.send(head);
+            Poll.until(() -> node.metric("trivet_http_request_memory_bytes") > 8 * MIB);
+            waiting.send(head);
+            for (int i = 0; i < 100; i++) {
+                uploading.send(" ".repeat(16_000));
+                Poll.pause(STALLED.dividedBy(100));
+            }
+
+            assertEquals(2, reader.next(list).as(RangeResponse.parser()).getKvsCount());
+        }
     }
 
     @Test

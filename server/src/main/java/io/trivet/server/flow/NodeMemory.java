@@ -1,5 +1,6 @@
 package io.trivet.server.flow;
 
+import java.util.List;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.MemoryBudget;
@@ -22,13 +23,13 @@ public final class NodeMemory {
     private final Pool sorts;
     private final Quota lasting;
 
+    /** The pools in the order in which a request may wait for them. */
+    private final List<Pool> order;
+
     /** The pool for requests with their bodies, until their work completes. */
     final Pool requests;
 
-    /**
-     * The pool for decoded transactions, which can be a hundred times as large as their bodies. A request that holds
-     * memory of this pool needs no more from {@link #requests}.
-     */
+    /** The pool for decoded transactions, which can be a hundred times as large as their bodies. */
     final Pool transactions;
 
     /** The quota for the bytes received of requests and messages that have no reservation yet. */
@@ -46,6 +47,7 @@ public final class NodeMemory {
         this.responses =
                 new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES + FlowLimits.FRAME_BUFFER_BYTES);
         this.sorts = new Pool(yielding(budget::sortBytes), FlowLimits.SMALL_BYTES);
+        this.order = List.of(requests, transactions, sorts, responses);
         this.buffers = new Quota(yielding(budget::bufferBytes));
         this.lastingBodies = new Quota(budget.transferBytes() / FlowLimits.BODY_COPIES);
     }
@@ -54,6 +56,14 @@ public final class NodeMemory {
         long usual = limitBeside.applyAsLong(0);
         long unnoticed = budget.lastingBytes();
         return () -> lasting.used() <= unnoticed ? usual : limitBeside.applyAsLong(lasting.used());
+    }
+
+    /**
+     * Whether a request that holds memory of one pool may wait for another. As all wait in one order, those that hold
+     * memory of the last pool wait only for their clients and the cluster, and no requests can wait for each other.
+     */
+    boolean precedes(Pool held, Pool awaited) {
+        return order.indexOf(held) < order.indexOf(awaited);
     }
 
     public MemoryBudget budget() {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Memory that accounts reserve, with a queue for what does not fit. Thread-safe.
  *
  * <ul>
- *   <li><b>Accounts take turns</b> by bytes, as in fair queuing. So a short reservation passes long ones, but only until their turn has come.
+ *   <li><b>Accounts take turns</b> by bytes, as in fair queuing. So a short reservation passes long ones until their turn has come. From then on,
+ *       those that pass must together leave room for it, so it waits only for memory that was held before.
  *   <li><b>An account leaves as much free as it holds</b>, or a slow client would end up with all memory. One that is alone may fill all but the
  *       reserve with large reservations.
  *   <li><b>Small reservations have the reserve</b>, so they need not wait for large ones.
@@ -35,6 +36,10 @@ public final class Pool {
     private final NavigableSet<Line> queue =
             new TreeSet<>(Comparator.<Line>comparingLong(line -> line.turn).thenComparingLong(line -> line.ticket));
 
+    /** The same lines, with the shortest reservation first. */
+    private final NavigableSet<Line> bySize =
+            new TreeSet<>(Comparator.<Line>comparingLong(line -> line.bytes).thenComparingLong(line -> line.ticket));
+
     private final Set<Line> smallLines = new LinkedHashSet<>();
 
     /** The line whose turn it is, and whose reservation does not fit yet. */
@@ -55,6 +60,10 @@ public final class Pool {
     public Pool(LongSupplier limit, long smallBytes) {
         this.limit = limit;
         this.smallBytes = smallBytes;
+    }
+
+    boolean isSmall(long bytes) {
+        return bytes <= smallBytes;
     }
 
     public long limit() {
@@ -80,21 +89,41 @@ public final class Pool {
     /** Grants all that can be granted. Must follow each change that frees memory or alters the queue. */
     private void grantWaiting() {
         while (!queue.isEmpty()) {
-            Line next = nextTurn();
-            boolean fits = next != null && next.fits(next.first().bytes);
-            Line served = fits ? next : nextInReserve();
+            blocked = nextTurn();
+            Line inCommonPart = blocked == null || blocked.fits(blocked.bytes) ? blocked : nextToPass();
+            Line served = inCommonPart == null ? nextInReserve() : inCommonPart;
             if (served == null) {
-                blocked = next;
                 return;
             }
-            served.grantFirst(!fits);
+            served.grantFirst(inCommonPart == null);
         }
         blocked = null;
     }
 
+    private @Nullable Line nextToPass() {
+        for (Line line : bySize) {
+            if (!line.fits(line.bytes) || !leavesRoom(line.bytes)) {
+                return null;
+            } else if (line.isFair(line.bytes)) {
+                return line;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the {@link #blocked} reservation would fit beside this one, and all others that have passed it. */
+    private boolean leavesRoom(long bytes) {
+        return blocked == null || blocked.bytes + blocked.first().passingBytes + bytes <= commonLimit();
+    }
+
+    /** The reservation that one with this turn would pass; null if no other has an earlier turn. */
+    private @Nullable Reservation passedBy(long turn) {
+        return blocked == null || turn < blocked.turn ? null : blocked.first();
+    }
+
     private @Nullable Line nextInReserve() {
         for (Line line : smallLines) {
-            if (line.fitsReserve(line.first().bytes)) {
+            if (line.fitsReserve(line.bytes)) {
                 return line;
             } else if (line.held == 0) { // the reserve is full
                 return null;
@@ -105,7 +134,7 @@ public final class Pool {
 
     private @Nullable Line nextTurn() {
         for (Line line : queue) {
-            if (line.isFair(line.first().bytes)) {
+            if (line.isFair(line.bytes)) {
                 return line;
             }
         }
@@ -118,6 +147,9 @@ public final class Pool {
         final boolean isSmall;
         final Set<Reservation> waiting = new LinkedHashSet<>();
         long held;
+
+        /** The size of the first waiting reservation. */
+        long bytes;
 
         /** The turn of the first waiting reservation, and that of the last granted one. */
         long turn;
@@ -152,12 +184,12 @@ public final class Pool {
         }
 
         /** Whether a new reservation would be granted from the common part at once. */
-        boolean isItsTurn(long bytes) {
-            return (blocked == null || turnOf(bytes) < blocked.turn) && isFair(bytes) && fits(bytes);
+        boolean fitsCommon(long bytes) {
+            return (passedBy(turnOf(bytes)) == null || leavesRoom(bytes)) && isFair(bytes) && fits(bytes);
         }
 
         boolean hasRoom(long bytes) {
-            return waiting.isEmpty() && (isItsTurn(bytes) || fitsReserve(bytes));
+            return waiting.isEmpty() && (fitsCommon(bytes) || fitsReserve(bytes));
         }
 
         void add(Reservation reservation) {
@@ -171,7 +203,9 @@ public final class Pool {
             boolean wasFirst = first().equals(reservation);
             waiting.remove(reservation);
             if (wasFirst) {
+                blocked = equals(blocked) ? null : blocked;
                 queue.remove(this);
+                bySize.remove(this);
                 smallLines.remove(this);
                 enqueue();
             }
@@ -179,9 +213,11 @@ public final class Pool {
 
         private void enqueue() {
             if (!waiting.isEmpty()) {
-                turn = turnOf(first().bytes);
+                bytes = first().bytes;
+                turn = turnOf(bytes);
                 ticket = tickets++;
                 queue.add(this);
+                bySize.add(this);
                 if (isSmall) {
                     smallLines.add(this);
                 }
@@ -191,6 +227,7 @@ public final class Pool {
         void grantFirst(boolean fromReserve) {
             Reservation first = first();
             if (!fromReserve) {
+                first.passed = equals(blocked) ? null : passedBy(turn);
                 endTurn(turn, first.bytes);
             }
             remove(first);
@@ -209,8 +246,12 @@ public final class Pool {
         private final Line small = new Line(this, true);
         private final Line large = new Line(this, false);
 
+        Pool pool() {
+            return Pool.this;
+        }
+
         private Line line(long bytes) {
-            return bytes <= smallBytes ? small : large;
+            return isSmall(bytes) ? small : large;
         }
 
         /** Whether a reservation would be granted at once. */
@@ -232,8 +273,9 @@ public final class Pool {
             Reservation reservation = new Reservation(this, bytes, held -> {});
             synchronized (Pool.this) {
                 Line line = line(bytes);
-                boolean fromReserve = !line.isItsTurn(bytes) && line.fitsReserve(bytes);
+                boolean fromReserve = !line.fitsCommon(bytes) && line.fitsReserve(bytes);
                 if (blocked != null && !fromReserve) {
+                    reservation.passed = passedBy(line.turnOf(bytes));
                     line.endTurn(line.turnOf(bytes), bytes);
                 }
                 reservation.hold(fromReserve);
@@ -264,10 +306,6 @@ public final class Pool {
             }
         }
 
-        public boolean isWaiting() {
-            return waitingLines() > 0;
-        }
-
         /** Whether this account holds memory while another one waits. */
         public boolean holdsUpOthers() {
             return !isEmpty() && othersWait();
@@ -294,6 +332,12 @@ public final class Pool {
         private volatile boolean isHeld;
         private boolean isInReserve;
 
+        /** The reservation whose turn it was when this one was granted; null if this one had the turn. */
+        private @Nullable Reservation passed;
+
+        /** How much those hold that have passed this reservation. */
+        private long passingBytes;
+
         private Reservation(Account account, long bytes, Consumer<Reservation> granted) {
             this.account = account;
             this.bytes = bytes;
@@ -302,6 +346,10 @@ public final class Pool {
 
         public long bytes() {
             return bytes;
+        }
+
+        Pool pool() {
+            return Pool.this;
         }
 
         /** Whether the reservation is granted and not closed. */
@@ -340,8 +388,12 @@ public final class Pool {
                 count(-1);
                 Line line = account.line(size);
                 boolean grows = line.hasRoom(size);
-                bytes = grows ? size : bytes;
-                hold(grows ? !line.isItsTurn(size) : isInReserve);
+                boolean fromReserve = grows ? !line.fitsCommon(size) : isInReserve;
+                if (grows) {
+                    bytes = size;
+                    passed = fromReserve ? null : passedBy(line.turnOf(size));
+                }
+                hold(fromReserve);
                 grantWaiting();
                 return grows;
             }
@@ -355,6 +407,7 @@ public final class Pool {
                 if (isHeld) {
                     isHeld = false;
                     count(-1);
+                    passed = null;
                 } else if (line.waiting.contains(this)) {
                     line.remove(this);
                 } else {
@@ -376,6 +429,9 @@ public final class Pool {
         private void count(int sign) {
             account.line(bytes).held += sign * bytes;
             largeReservations += bytes > smallBytes ? sign : 0;
+            if (passed != null) {
+                passed.passingBytes += sign * bytes;
+            }
             if (isInReserve) {
                 inReserve += sign * bytes;
             } else {

@@ -181,6 +181,11 @@ public final class RequestMemory {
         return true;
     }
 
+    /** Like {@link #tryStay}, for a request that did not ask to stay. Its body must not take the memory of lock waiters. */
+    synchronized boolean tryStepAside() {
+        return isSmall(bodyBytes) && tryStay();
+    }
+
     /** Makes the request long-lived even above the quota, as another limit has admitted it. */
     public synchronized void stay() {
         if (!isLasting) {
@@ -249,7 +254,26 @@ public final class RequestMemory {
         return reserved;
     }
 
+    /**
+     * Must be called before the request waits for a pool. It gives up the reservation for a response that it has not
+     * produced yet, as others in that pool may wait for that memory.
+     *
+     * @throws IllegalStateException when waiting could deadlock: see {@link NodeMemory#precedes}
+     */
+    public synchronized void beforeWait(Pool awaited) {
+        releaseResponse();
+        requireEarlier(request, awaited);
+        requireEarlier(transaction, awaited);
+    }
+
+    private void requireEarlier(Pool.@Nullable Reservation held, Pool awaited) {
+        if (held != null && !memory.precedes(held.pool(), awaited)) {
+            throw new IllegalStateException("a request waits for a pool while it holds memory of that or a later one");
+        }
+    }
+
     private CompletableFuture<Pool.@Nullable Reservation> await(Pool.Account account, long bytes) {
+        beforeWait(account.pool());
         CompletableFuture<Pool.@Nullable Reservation> granted = connection.await(account, bytes, client.deadline());
         wait = granted;
         client.departure().thenRun(() -> granted.complete(null));
@@ -263,6 +287,7 @@ public final class RequestMemory {
 
     public synchronized void workEnds() {
         isWorking = false;
+        releaseTransaction();
         releaseIfOver();
     }
 
@@ -303,10 +328,7 @@ public final class RequestMemory {
             request.close();
             request = null;
         }
-        if (transaction != null) {
-            transaction.close();
-            transaction = null;
-        }
+        releaseTransaction();
         if (bufferedBytes > 0) {
             memory.buffers.release(bufferedBytes);
             bufferedBytes = 0;
@@ -315,6 +337,13 @@ public final class RequestMemory {
             isLasting = false;
             memory.lastingBodies.release(lastingBodyBytes());
             memory.lasting().release(bytesWith(bodyBytes));
+        }
+    }
+
+    private void releaseTransaction() {
+        if (transaction != null) {
+            transaction.close();
+            transaction = null;
         }
     }
 

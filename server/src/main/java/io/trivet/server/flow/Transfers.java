@@ -103,11 +103,6 @@ public final class Transfers {
         return movedBytes;
     }
 
-    /** Whether responses queue for a client that has stopped reading. */
-    public boolean isClogged() {
-        return !open.isEmpty() && open.iterator().next().idleTicks() > STALL_TICKS && responses.isWaiting();
-    }
-
     /**
      * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. A
      * caller that completes it first cancels the reservation.
@@ -210,11 +205,13 @@ public final class Transfers {
 
         /**
          * Whether the transfer holds memory that others need. A request cannot wait for buffers, so they count as
-         * needed once half of them are taken.
+         * needed once half of them are taken. A request that only waits for its response to be read steps aside first.
          */
         private boolean isInTheWay() {
-            return (request != null && request.holdsUpOthers())
-                    || (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers());
+            boolean holdsUpRequests = request != null && request.holdsUpOthers();
+            return isUpload
+                    ? holdsUpRequests || memory.buffers.used() > memory.buffers.limit() / 2
+                    : responses.holdsUpOthers() || (holdsUpRequests && !request.tryStepAside());
         }
 
         private void giveUp(Reason reason) {

@@ -11,8 +11,8 @@
  *   <li>Admitted work runs to completion. Only rule 4 and the timeouts take memory back.
  * </ol>
  *
- * <p>This must hold: no request waits for a pool while it holds memory of that pool, and a response never waits for the memory of requests. Otherwise
- * clients could wait for each other.
+ * <p>This must hold: a request waits only for a pool that comes after all in which it holds memory. The order is requests, transactions, sorts,
+ * responses, and {@link io.trivet.server.flow.RequestMemory#beforeWait} asserts it. Otherwise clients could wait for each other.
  */
 @NullMarked
 package io.trivet.server.flow;

@@ -1,5 +1,7 @@
 package io.trivet.server.service;
 
+import io.trivet.server.flow.Pool;
+import java.util.function.Consumer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
@@ -111,11 +113,14 @@ public final class ListService implements AutoCloseable {
      */
     public record Selected(long newest, List<ListResult.Found> items) {}
 
-    /** Reads the records of a range that match a filter, as one result, at {@link ReadOptions#revision}. */
+    /**
+     * Reads the records of a range that match a filter, as one result, at {@link ReadOptions#revision}. A request that has
+     * reserved memory for its response may sort for only one record, which needs no turn.
+     */
     public CompletableFuture<Selected> select(
             KeyRange range, RangeFilter filter, ReadOptions options, Executor thread) {
         long largest = access.memory().budget().largestResultBytes();
-        return read(range, filter, options, thread, reader -> {
+        return read(range, filter, options, thread, pool -> {}, reader -> {
             RangeReader.Part all = reader.next(largest);
             if (!all.isLast()) {
                 throw Sorts.tooLarge(largest);
@@ -128,23 +133,26 @@ public final class ListService implements AutoCloseable {
     /**
      * Reads the records of a range that match a filter, with no limit on their size.
      *
+     * @param beforeWait see {@link io.trivet.server.flow.RequestMemory#beforeWait}
      * @param first starts reading, on a thread that may wait for the disk; is called again if {@link LargeReads} or
      *     {@link Sorts} abort it; unless it fails, it is responsible for closing the reader
      */
     public <T> CompletableFuture<T> read(
-            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Function<RangeReader, T> first) {
+            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Consumer<Pool> beforeWait, Function<RangeReader, T> first) {
         Deadline deadline = options.deadline(scheduler).latest();
         Function<Sorts.Sort, T> read = sort -> {
             HeldView view = hold();
             try {
-                return first.apply(
+                T result = first.apply(
                         new RangeReader(this, pageCounts, view, range, filter, options.revision(), deadline, sort));
+                sort.outlastRead();
+                return result;
             } catch (RuntimeException | Error e) {
                 view.close();
                 throw e;
             }
         };
-        return access.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, read));
+        return access.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, beforeWait, read));
     }
 
     /** Opens a view of the current store, for the pages of one list. The caller closes it. */

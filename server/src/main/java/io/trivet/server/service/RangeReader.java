@@ -258,6 +258,11 @@ public final class RangeReader implements AutoCloseable {
         return gaps.isEmpty() || lists.readValues(view, gaps, into);
     }
 
+    /** Whether the range is sorted, and has had to wait for its turn for that. Known after the first part. */
+    public boolean isLargeSort() {
+        return sort.isLarge();
+    }
+
     /** The position before the first part. */
     public Position start() {
         return new Position(new FilteredRecords(filter), range, 0, false);

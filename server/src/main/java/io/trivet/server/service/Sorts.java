@@ -1,5 +1,6 @@
 package io.trivet.server.service;
 
+import java.util.function.Consumer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts ranges by something other than the key. A sort does not know its size in advance. So large ones run one at a
- * time, each once the pool has room, and the result's memory is counted when the sort finishes. If other sorts wait, a
- * result whose client reads slowly drops its values and keeps only the keys. Thread-safe.
+ * time, each once the pool has room, and the result's memory is counted when the sort finishes. A small one needs the pool only if
+ * its result outlasts the read. If other sorts wait, a result whose client reads slowly drops its values and keeps only the keys. Thread-safe.
  */
 final class Sorts {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -61,16 +62,18 @@ final class Sorts {
     /**
      * Runs a read that may sort. It is repeated in its turn if the sort is large.
      *
+     * @param beforeWait is called with the pool before the read waits for it
      * @param read must eventually close the sort, unless it fails
      */
-    <T> CompletableFuture<T> read(LargeReads large, Deadline deadline, Function<Sort, T> read) {
+    <T> CompletableFuture<T> read(LargeReads large, Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
         return DONE.thenCompose(now -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> attempt(null, read)))
                 .exceptionallyCompose(failure -> Threads.unwrap(failure) instanceof LargeException
-                        ? inTurn(deadline, read)
+                        ? inTurn(deadline, beforeWait, read)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private <T> CompletableFuture<T> inTurn(Deadline deadline, Function<Sort, T> read) {
+    private <T> CompletableFuture<T> inTurn(Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
+        beforeWait.accept(pool);
         return reserve(turns, deadline)
                 .thenCompose(turn -> reserve(pool, deadline)
                         .thenApplyAsync(memory -> attempt(memory, read), sorter)
@@ -120,6 +123,7 @@ final class Sorts {
         /** Null if only the keys are kept. */
         private @Nullable List<Found> records;
 
+        private long bytes;
         private long count;
         private boolean hasMore;
 
@@ -145,14 +149,15 @@ final class Sorts {
             if (filtered == null) {
                 throw tooLarge(largestBytes);
             }
-            hold(filtered.bytesInMemory());
+            bytes = filtered.bytesInMemory();
+            if (memory != null) {
+                memory.resize(bytes);
+            }
             records = filtered.take();
             count = filtered.count();
             hasMore = filtered.hasMore();
             if (whole == null) {
                 keepKeys();
-            } else if (memory != null) {
-                aging = Deadline.after(FlowLimits.KEEP_RESERVATION, scheduler).then(() -> executor.execute(this::age));
             }
         }
 
@@ -175,16 +180,21 @@ final class Sorts {
             return filtered;
         }
 
-        /** Reserves memory for the result, unless it is so small that the request's own reservation covers it. */
-        private void hold(long bytes) {
-            if (memory != null) {
-                memory.resize(bytes);
-            } else if (bytes > FlowLimits.REQUEST_BYTES) {
-                memory = pool.new Account().tryReserve(bytes);
-                if (memory == null) {
-                    throw new LargeException();
-                }
+        /** Counts a result that is still open after the read, unless it is so small that the request's own reservation covers it. */
+        synchronized void outlastRead() {
+            if (records == null || (memory == null && bytes <= FlowLimits.REQUEST_BYTES)) {
+                return;
             }
+            memory = memory == null ? pool.new Account().tryReserve(bytes) : memory;
+            if (memory == null) {
+                throw new LargeException();
+            }
+            aging = Deadline.after(FlowLimits.KEEP_RESERVATION, scheduler).then(() -> executor.execute(this::age));
+        }
+
+        /** Whether the sort has had its turn, and holds memory of the pool. */
+        synchronized boolean isLarge() {
+            return memory != null;
         }
 
         private void age() {

@@ -80,6 +80,46 @@ class PoolTest {
     }
 
     @Test
+    void when_oneWaitsForSlowHolders_then_othersUseWhatIsFree_forAsLongAsItTakes() {
+        List<Reservation> slow = Stream.generate(() -> pool.new Account().take(200))
+                .limit(3)
+                .toList();
+        Reservation fourth = queue(first, 200, "fourth");
+        for (int i = 0; i < 100; i++) {
+            Reservation passing = queue(second, 50, "passing");
+            assertTrue(passing.isHeld());
+            passing.close();
+        }
+
+        Reservation fills = pool.new Account().tryReserve(100);
+        Reservation next = queue(second, 50, "next");
+        assertNotNull(fills);
+        assertFalse(next.isHeld());
+        fills.close();
+        assertTrue(next.isHeld());
+
+        slow.get(0).close();
+        assertTrue(fourth.isHeld());
+    }
+
+    @Test
+    void when_othersPassAndStay_then_theyLeaveRoomForTheOneWhoseTurnItIs() {
+        Reservation earlier = first.take(250);
+        Reservation waiting = queue(second, 500, "waiting");
+        for (int i = 0; i < 100; i++) { // until its turn has come
+            queue(pool.new Account(), 50, "short").close();
+        }
+        for (int i = 0; i < 9; i++) {
+            queue(pool.new Account(), 50, "stays");
+        }
+        assertEquals(450, pool.used());
+
+        earlier.close();
+
+        assertTrue(waiting.isHeld());
+    }
+
+    @Test
     void when_aReservationIsAboveTheLimit_then_itIsTheOnlyLargeOne() {
         Reservation large = first.take(100);
         Reservation huge = queue(second, 5_000, "huge");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.MemoryBudget;
 import java.time.Duration;
@@ -64,6 +65,36 @@ class RequestMemoryTest implements RequestMemory.Client {
         first.exchangeCompleted();
         link.runTasks();
         assertTrue(reserved.getNow(false) && second.tryReserveTransaction(200_000));
+    }
+
+    @Test
+    void when_aRequestWaitsForASort_then_itHoldsNoMemoryOfResponses() {
+        RequestMemory list = request();
+        assertTrue(list.tryReserve(0) && list.tryReserveResponse(MIB));
+
+        list.beforeWait(memory.sorts());
+
+        assertEquals(0, memory.responses().used());
+    }
+
+    @Test
+    void when_aRequestWouldWaitOutOfOrder_then_thatFails() {
+        RequestMemory transaction = request();
+        assertTrue(transaction.tryReserve(0));
+        assertThrows(IllegalStateException.class, () -> transaction.reserve(MIB));
+        assertTrue(transaction.tryReserveTransaction(1_000));
+        assertThrows(IllegalStateException.class, () -> transaction.reserveTransaction(2_000));
+    }
+
+    @Test
+    void when_aTransactionsResponseIsUnread_then_itsDecodedFormNoLongerCounts() {
+        RequestMemory transaction = request();
+        transaction.workBegins();
+        assertTrue(transaction.tryReserveTransaction(1_000));
+
+        transaction.workEnds();
+
+        assertEquals(0, memory.transactions.used());
     }
 
     @Test

@@ -34,7 +34,6 @@ class TransfersTest {
         connection.reserveResponse(MIB, own -> {});
         link.pass(BODY.multipliedBy(2));
         assertEquals(List.of(), aborted);
-        assertTrue(connection.isClogged());
 
         anotherWaits();
         link.pass(TICK);

@@ -171,9 +171,7 @@ public final class ClientConnections {
             client.markGrpc();
         }
         boolean isRefusedForStop = isGrpc && isStopping;
-        if (isRefusedForStop
-                || client.streams.openResponses() > FlowLimits.MAX_STREAMS
-                || client.transfers.isClogged()) {
+        if (isRefusedForStop || client.streams.openResponses() > FlowLimits.MAX_STREAMS) {
             client.refuse(exchange);
             if (isRefusedForStop) {
                 client.sendFinalGoAway();

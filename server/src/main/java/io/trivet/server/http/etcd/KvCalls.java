@@ -103,7 +103,7 @@ final class KvCalls {
             return reads.read(key, options, request.executor())
                     .thenApply(read -> new RangeResult.InMemory(found(key, read)));
         }
-        return lists.read(range, filter, options, request.executor(), reader -> {
+        return lists.read(range, filter, options, request.executor(), request::beforeWait, reader -> {
             CompactedRevision.requireReadable(options.revision(), lists);
             return LongRange.read(reader, longRanges);
         });

@@ -67,14 +67,20 @@ final class LongRange implements RangeResult {
         this.kept = new KeptParts<>(context.memory());
     }
 
-    /** Reads all of a short result, or the beginning of a long one. */
+    /**
+     * Reads all of a short result, or the beginning of a long one. A large sort counts as long. A short result is read
+     * again if its response has to wait, and the sort would then lose the response's turn while it waits for its own.
+     */
     static RangeResult read(RangeReader reader, Context context) {
         LongRange range = new LongRange(context, reader);
         List<Found> records = new ArrayList<>();
         for (long bytes = 0; bytes < FlowLimits.WHOLE_BYTES; ) {
             Part part = reader.next(FlowLimits.PART_BYTES);
             records.addAll(part.records());
-            if (part.isLast()) {
+            if (reader.isLargeSort()) {
+                reader.goTo(reader.start());
+                return range;
+            } else if (part.isLast()) {
                 reader.close();
                 return new InMemory(new RangePart(records, range.end()));
             }

@@ -1,5 +1,6 @@
 package io.trivet.server.http.message;
 
+import io.trivet.server.flow.Pool;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
@@ -297,6 +298,11 @@ public final class Request {
     /** See {@link io.trivet.server.flow.RequestMemory#tryStay}. */
     public boolean tryStay() {
         return Flow.memory(exchange).tryStay();
+    }
+
+    /** See {@link io.trivet.server.flow.RequestMemory#beforeWait}. */
+    public void beforeWait(Pool awaited) {
+        Flow.memory(exchange).beforeWait(awaited);
     }
 
     /** Waits until there is memory for a response with this much content. The result is false if there is none in time. */

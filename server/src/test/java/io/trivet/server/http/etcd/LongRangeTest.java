@@ -292,6 +292,7 @@ class LongRangeTest {
                         RangeFilters.of(request),
                         new ReadOptions(Consistency.STALE, null, 0, request.getRevision(), TIMEOUT),
                         Runnable::run,
+                        pool -> {},
                         reader -> LongRange.read(reader, context))
                 .thenCompose(RangeResult::overGrpc)
                 .join()
