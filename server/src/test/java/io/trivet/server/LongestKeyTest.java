@@ -111,26 +111,6 @@ class LongestKeyTest {
         }
     }
 
-    @Test
-    void when_longHeadsWouldFillTheHeap_then_theirConnectionsAreNotKept(@TempDir Path folder) throws Exception {
-        List<RawHttp> kept = new ArrayList<>();
-        try (TestNode small = TestNode.withHeapShare(folder, 64 << 20)) {
-            RawHttp.Answer answer;
-            do {
-                assertTrue(kept.size() < 100, "20 MB of heads are kept");
-                RawHttp client = new RawHttp(small.port());
-                kept.add(client);
-                client.send("GET /v1/kv/k HTTP/1.1\r\nHost: localhost\r\nX-Long: " + "x".repeat(200_000) + "\r\n\r\n");
-                answer = client.read();
-                assertEquals(404, answer.status());
-            } while (!"close".equals(answer.header("connection")));
-        } finally {
-            for (RawHttp client : kept) {
-                client.close();
-            }
-        }
-    }
-
     /** Over HTTP/2 the path spans several frames, and so does the location of a new key. */
     @ParameterizedTest
     @EnumSource

@@ -33,6 +33,10 @@ public final class RequestMemory {
 
     private long bodyBytes;
     private long bufferedBytes;
+
+    /** The reservation with which a long head has arrived, until the request has its own. */
+    private Pool.@Nullable Reservation head;
+
     private Pool.@Nullable Reservation request;
     private Pool.@Nullable Reservation transaction;
     private Pool.@Nullable Reservation response;
@@ -51,6 +55,11 @@ public final class RequestMemory {
         this.client = client;
     }
 
+    /** Takes over the reservation of a {@link HeadMemory}. */
+    synchronized void adopt(Pool.Reservation ofHead) {
+        head = ofHead;
+    }
+
     /**
      * Counts a request that has no reservation yet. Returns false if the buffers are full.
      *
@@ -58,7 +67,7 @@ public final class RequestMemory {
      * @param expected the length of the body, as far as it is known
      */
     public synchronized boolean buffer(long arrived, long expected) {
-        long more = FlowLimits.REQUEST_BYTES + headBytes + arrived - bufferedBytes;
+        long more = (head == null ? bytesWith(0) : 0) + arrived - bufferedBytes;
         if (more <= 0 || request != null || isExchangeComplete) {
             return true;
         }
@@ -88,7 +97,14 @@ public final class RequestMemory {
 
     /** Reserves memory for the request with a body of this length, unless it would have to wait. */
     public synchronized boolean tryReserve(long length) {
-        return holdRequest(connection.requests.tryReserve(bytesWith(length)), length);
+        Pool.Reservation ofHead = head;
+        if (ofHead != null && ofHead.bytes() >= bytesWith(length)) {
+            head = null;
+            ofHead.resize(bytesWith(length));
+            return holdRequest(ofHead, length);
+        }
+        head = closed(head);
+        return holdRequest(connection.tryReserve(connection.requests, bytesWith(length)), length);
     }
 
     /**
@@ -111,7 +127,7 @@ public final class RequestMemory {
 
     /** Whether the request holds a reservation, or buffers in place of one, while another connection waits for one. */
     public synchronized boolean holdsUpOthers() {
-        return (request != null || isGrowing) && connection.requests.othersWait();
+        return (request != null || head != null || isGrowing) && connection.requests.othersWait();
     }
 
     /**
@@ -146,7 +162,7 @@ public final class RequestMemory {
      */
     public synchronized boolean tryReserveTransaction(long parts) {
         long bytes = FlowLimits.transactionBytes(parts);
-        return bytes == 0 || transaction != null || holdTransaction(connection.transactions.tryReserve(bytes));
+        return bytes == 0 || transaction != null || holdTransaction(connection.tryReserve(connection.transactions, bytes));
     }
 
     /**
@@ -212,7 +228,7 @@ public final class RequestMemory {
             return true;
         }
         releaseResponse();
-        return holdResponse(connection.responses().tryReserve(bytes));
+        return holdResponse(connection.tryReserve(connection.responses(), bytes));
     }
 
     /**
@@ -262,6 +278,7 @@ public final class RequestMemory {
      */
     public synchronized void beforeWait(Pool awaited) {
         releaseResponse();
+        requireEarlier(head, awaited);
         requireEarlier(request, awaited);
         requireEarlier(transaction, awaited);
     }
@@ -287,7 +304,7 @@ public final class RequestMemory {
 
     public synchronized void workEnds() {
         isWorking = false;
-        releaseTransaction();
+        transaction = closed(transaction);
         releaseIfOver();
     }
 
@@ -324,11 +341,9 @@ public final class RequestMemory {
 
     private void releaseRequest() {
         isGrowing = false;
-        if (request != null) {
-            request.close();
-            request = null;
-        }
-        releaseTransaction();
+        head = closed(head);
+        request = closed(request);
+        transaction = closed(transaction);
         if (bufferedBytes > 0) {
             memory.buffers.release(bufferedBytes);
             bufferedBytes = 0;
@@ -340,17 +355,15 @@ public final class RequestMemory {
         }
     }
 
-    private void releaseTransaction() {
-        if (transaction != null) {
-            transaction.close();
-            transaction = null;
-        }
+    private void releaseResponse() {
+        response = closed(response);
     }
 
-    private void releaseResponse() {
-        if (response != null) {
-            response.close();
-            response = null;
+    /** Closes a reservation if there is one, and returns null. */
+    private static Pool.@Nullable Reservation closed(Pool.@Nullable Reservation held) {
+        if (held != null) {
+            held.close();
         }
+        return null;
     }
 }

@@ -103,6 +103,11 @@ public final class Transfers {
         return movedBytes;
     }
 
+    /** Reserves memory of one of this connection's accounts for a new request. Returns null if it would have to wait. */
+    Pool.@Nullable Reservation tryReserve(Pool.Account account, long bytes) {
+        return account.tryReserve(bytes);
+    }
+
     /**
      * Queues a reservation of one of this connection's accounts. The result completes on the connection's thread. A
      * caller that completes it first cancels the reservation.
@@ -207,7 +212,7 @@ public final class Transfers {
          * Whether the transfer holds memory that others need. A request cannot wait for buffers, so they count as
          * needed once half of them are taken. A request that only waits for its response to be read steps aside first.
          */
-        private boolean isInTheWay() {
+        boolean isInTheWay() {
             boolean holdsUpRequests = request != null && request.holdsUpOthers();
             return isUpload
                     ? holdsUpRequests || memory.buffers.used() > memory.buffers.limit() / 2

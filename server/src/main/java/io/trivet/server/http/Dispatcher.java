@@ -398,7 +398,7 @@ final class Dispatcher implements HttpHandler {
 
     /** The timeout that the client has asked for. etcd's clients cancel their calls by themselves. */
     private @Nullable Duration deadline(HttpServerExchange exchange) {
-        Deque<String> timeout = exchange.getQueryParameters().get("timeout");
+        Deque<String> timeout = exchange.getQueryParameters().get(Flow.TIMEOUT);
         try {
             return timeout == null ? null : Request.timeout(timeout.getFirst(), limits);
         } catch (ProblemException invalid) {

@@ -27,6 +27,7 @@ public final class Internals {
     private static final VarHandle RESET_TIMES = field(RESETS.varType(), "entries");
     private static final VarHandle HEADER_COUNT = field(HpackEncoder.class, "entryPositionCounter");
     private static final VarHandle HEADER_TABLE = field(HpackEncoder.class, "evictionQueue");
+    private static final VarHandle HEADER_BUFFER = field(HpackDecoder.class, "stringBuilder");
     private static final VarHandle FRAME = field(Http2Channel.class, "frameParser");
     private static final VarHandle HEADER_BLOCK = field(Http2Channel.class, "continuationParser");
     private static final VarHandle UNPARSED = field(Http2PushBackParser.class, "pushedBackData");
@@ -43,7 +44,8 @@ public final class Internals {
     /** Loads this class, which checks that Undertow's internals are as expected. */
     public static void check() {}
 
-    private static VarHandle field(Class<?> owner, String name) {
+    /** Opens a private field of one of Undertow's classes. */
+    public static VarHandle field(Class<?> owner, String name) {
         try {
             return MethodHandles.privateLookupIn(owner, MethodHandles.lookup())
                     .unreflectVarHandle(owner.getDeclaredField(name));
@@ -89,6 +91,11 @@ public final class Internals {
         FRAME.set(connection, (Http2FrameHeaderParser) null);
         HEADER_BLOCK.set(connection, block);
         return true;
+    }
+
+    /** Frees the buffer for decoding headers, which would stay as large as the longest one. */
+    public static void trimHeaderBuffer(Http2Channel connection) {
+        ((StringBuilder) HEADER_BUFFER.get(connection.getDecoder())).trimToSize();
     }
 
     /** The header of a parsed frame. A block of headers counts as one HEADERS frame. */

@@ -1,9 +1,11 @@
 package io.trivet.server.http.connection;
 
+import io.undertow.UndertowOptions;
+import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.flow.HeadMemory;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.flow.NodeMemory;
-import io.trivet.server.flow.Quota;
 import io.trivet.server.flow.Transfers;
 import io.trivet.server.transport.IoThreads;
 import io.undertow.protocols.http2.Http2Channel;
@@ -41,17 +43,19 @@ public final class ClientConnection {
     final SocketSource socket;
     final Http2Streams streams;
     final Transfers transfers;
+    final HeadMemory head;
 
     private final Scheduler scheduler;
     private final StreamConnection channel;
     private final HttpOpenListener undertow;
     private final Duration bodyTimeout;
     private final ConnectionActivity activity;
-    private final Quota lasting;
+    private final Link link = new Link();
     private volatile @Nullable Http2Start http2Start;
     private @Nullable Http2Source http2Source;
     private @Nullable Http2Sink http2Sink;
     private @Nullable Http2Requests http2;
+    private @Nullable HeadSource headSource;
     private @Nullable MalformedRequests malformed;
     private volatile boolean isEncrypted;
     private volatile @Nullable String certificateName;
@@ -69,7 +73,6 @@ public final class ClientConnection {
 
     private long pingedAt;
     private long checkedAt;
-    private long headBuffers;
 
     /** Must be called before anything is read. */
     ClientConnection(
@@ -83,10 +86,12 @@ public final class ClientConnection {
         this.undertow = undertow;
         this.bodyTimeout = timeouts.body();
         this.activity = new ConnectionActivity(scheduler);
-        this.lasting = memory.lasting();
         this.socket = SocketSource.of(channel);
         this.streams = new Http2Streams(activity);
-        this.transfers = new Transfers(scheduler, memory, timeouts, new Link());
+        this.transfers = new Transfers(scheduler, memory, timeouts, link);
+        int maxHeadBytes = undertow.getUndertowOptions()
+                .get(UndertowOptions.MAX_HEADER_SIZE, UndertowOptions.DEFAULT_MAX_HEADER_SIZE);
+        this.head = new HeadMemory(transfers, maxHeadBytes, this::headStalled);
         this.lastSeenAt = scheduler.nanoTime();
         this.checkedAt = lastSeenAt;
     }
@@ -164,6 +169,8 @@ public final class ClientConnection {
         source.setConduit(http2Source);
         malformed = MalformedRequests.install(channel);
         ReadEventFilter.add(channel, LazyReadSuspension::new);
+        headSource = new HeadSource(channel, head);
+        source.setConduit(headSource);
         ReadEventFilter.add(channel, next -> new DepartureMonitor(next, this));
     }
 
@@ -223,10 +230,6 @@ public final class ClientConnection {
 
     /** Must be called when a request has arrived, after {@link Flow#begin}. */
     public static void requestBegins(HttpServerExchange exchange) {
-        long headBytes = Flow.of(exchange).headBytes;
-        if (headBytes > 0 && !of(exchange).keepHeadBuffers(headBytes)) {
-            exchange.setPersistent(false);
-        }
         if (isHttp1(exchange)) {
             ClientConnection client = of(exchange);
             client.activity.begins();
@@ -237,22 +240,25 @@ public final class ClientConnection {
         }
     }
 
-    /**
-     * Charges Undertow's buffers for request heads to the lasting memory, as they never shrink. Returns false if there
-     * is too little of it.
-     */
-    private synchronized boolean keepHeadBuffers(long bytes) {
-        if (bytes > headBuffers && isOpen() && lasting.tryTakeSpare(bytes - headBuffers)) {
-            headBuffers = bytes;
+    /** Must be called when a request's head is complete. */
+    void headEnds(RequestMemory request, boolean isLong) {
+        head.handOver(request);
+        if (isLong && headSource != null) {
+            headSource.trimBuffers();
         }
-        return bytes <= headBuffers;
     }
 
-    /**
-     * The lasting memory that {@link #keepHeadBuffers} has taken. The caller releases it once the connection is closed.
-     */
-    synchronized long headBuffers() {
-        return headBuffers;
+    private void headStalled() {
+        if (http2 == null && headSource != null) {
+            headSource.refuse();
+        } else {
+            IoUtils.safeClose(channel);
+        }
+    }
+
+    /** Frees what the connection holds, once it is closed. May be called on any thread. */
+    void release() {
+        link.execute(head::release);
     }
 
     /** Must be called when a request has completed. */

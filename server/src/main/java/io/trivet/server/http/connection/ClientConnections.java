@@ -1,5 +1,6 @@
 package io.trivet.server.http.connection;
 
+import io.undertow.server.protocol.http.HeadParser;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.NodeConfig;
@@ -89,6 +90,7 @@ public final class ClientConnections {
             NodeMemory memory) {
         UndertowGlobals.load();
         Internals.check();
+        HeadParser.check();
         this.scheduler = scheduler;
         this.http = config.http();
         this.tls = tls;
@@ -246,7 +248,8 @@ public final class ClientConnections {
         for (ClientConnection closed :
                 open.stream().filter(client -> !client.isOpen()).toList()) {
             if (open.remove(closed)) { // another thread may have been first
-                memory.lasting().release(FlowLimits.CONNECTION_BYTES + closed.headBuffers());
+                memory.lasting().release(FlowLimits.CONNECTION_BYTES);
+                closed.release();
             }
         }
     }

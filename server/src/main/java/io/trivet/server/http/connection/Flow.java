@@ -1,5 +1,6 @@
 package io.trivet.server.http.connection;
 
+import java.util.Set;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.flow.Transfers;
@@ -13,22 +14,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Ties a request to flow control, from its first moment to its end. */
 public final class Flow implements RequestMemory.Client {
+    /** The query parameter with the client's deadline. */
+    public static final String TIMEOUT = "timeout";
+
     private static final AttachmentKey<Flow> KEY = AttachmentKey.create(Flow.class);
 
     private final HttpServerExchange exchange;
     private final Supplier<@Nullable Duration> deadline;
     private final RequestMemory memory;
 
-    /** See {@link FlowLimits#headBytes}. */
-    final long headBytes;
-
     private volatile @Nullable CompletableFuture<Void> departure;
 
     private Flow(HttpServerExchange exchange, Supplier<@Nullable Duration> deadline) {
         this.exchange = exchange;
         this.deadline = deadline;
-        this.headBytes = headBytes(exchange);
+        long headBytes = headBytes(exchange);
         this.memory = new RequestMemory(transfers(exchange), headBytes, this);
+        if (headBytes > 0) {
+            dropParsedParameters(exchange);
+        }
+        ClientConnection.of(exchange).headEnds(memory, headBytes > 0);
     }
 
     /**
@@ -58,6 +63,15 @@ public final class Flow implements RequestMemory.Client {
             }
         }
         return FlowLimits.headBytes(length);
+    }
+
+    /**
+     * Drops the parameters as Undertow has parsed them, which can take fifty times their length. Calls parse their
+     * query themselves, and only {@link #TIMEOUT} is needed before that.
+     */
+    static void dropParsedParameters(HttpServerExchange exchange) {
+        exchange.getQueryParameters().keySet().retainAll(Set.of(TIMEOUT));
+        exchange.getPathParameters().clear();
     }
 
     public static Transfers transfers(HttpServerExchange exchange) {

@@ -62,6 +62,9 @@ public final class Http2Requests extends Http2Channel {
     /** The task that waits for the first frame; null if there is none. */
     private @Nullable Runnable whenBegun;
 
+    /** How much has arrived of the frame, or the block of headers, that is being parsed. */
+    private int unfinishedBytes;
+
     private boolean hasBegun;
     private boolean keepsWindow;
     private int waitingBodies;
@@ -143,15 +146,24 @@ public final class Http2Requests extends Http2Channel {
     protected @Nullable FrameHeaderData parseFrame(ByteBuffer received) throws IOException {
         client.frameReceived();
         following = null;
+        int start = received.position();
         FrameHeaderData parsed = super.parseFrame(received);
         while (parsed == null && Internals.passSplitHeader(this) && received.hasRemaining()) {
             parsed = super.parseFrame(received);
         }
-        if (parsed == null
-                || Internals.expectsContinuation(
-                        parsed)) { // if a read ends here, Undertow would treat the headers so far as complete
+        unfinishedBytes += received.position() - start;
+        // If a read ends between two frames of a block, Undertow would treat the headers so far as complete.
+        if (parsed == null || Internals.expectsContinuation(parsed)) {
+            if (!client.head.arrived(unfinishedBytes)) { // it cannot wait, as all other streams would wait too
+                throw new ConnectionErrorException(ERROR_ENHANCE_YOUR_CALM);
+            }
             return null;
-        } else if (parsed.getFrameLength() == 0 && received.remaining() >= Http2Frame.HEADER_BYTES) {
+        } else if (FlowLimits.headBytes(unfinishedBytes) > 0) {
+            Internals.trimHeaderBuffer(this);
+        }
+        unfinishedBytes = 0;
+        client.head.release();
+        if (parsed.getFrameLength() == 0 && received.remaining() >= Http2Frame.HEADER_BYTES) {
             following = Http2Frame.at(received, received.position()); // only DATA leaves its payload unparsed
         }
         client.socket.turn.spend(FlowLimits.FRAME_COST);

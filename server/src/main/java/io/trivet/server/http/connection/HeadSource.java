@@ -1,0 +1,105 @@
+package io.trivet.server.http.connection;
+
+import io.trivet.server.flow.HeadMemory;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HeadParser;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
+import org.xnio.StreamConnection;
+import org.xnio.conduits.AbstractStreamSourceConduit;
+import org.xnio.conduits.StreamSourceConduit;
+
+/**
+ * Counts an HTTP/1 request head while it arrives, and does not read the connection while the head waits for memory. That time does not
+ * count toward the client's timeout. Everything else passes unchanged. Used on the I/O thread while a head is unfinished.
+ */
+final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
+    private static final Logger LOG = LoggerFactory.getLogger(HeadSource.class);
+
+    private static final String PROBLEM = """
+            {"type":"urn:trivet:problem:overloaded","title":"The node is overloaded","status":503,"detail":"too many long URLs and headers \
+            are arriving at this node","code":"overloaded","outcome":"not_applied"}
+            """;
+
+    private static final byte[] OVERLOADED = ("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"
+                    + "Retry-After: 1\r\nConnection: close\r\nContent-Length: " + PROBLEM.length() + "\r\n\r\n" + PROBLEM)
+            .getBytes(StandardCharsets.US_ASCII);
+
+    private final StreamConnection connection;
+    private final HeadMemory head;
+
+    /** Null until the first read, which is that of a head. */
+    private @Nullable HeadParser parser;
+
+    HeadSource(StreamConnection connection, HeadMemory head) {
+        super(connection.getSourceChannel().getConduit());
+        this.connection = connection;
+        this.head = head;
+    }
+
+    private HeadParser parser() {
+        if (parser == null) {
+            parser = new HeadParser(Objects.requireNonNull(connection.getSourceChannel().getReadListener()));
+        }
+        return parser;
+    }
+
+    /** Undertow reads heads only through this method, and reads again at once if a head is incomplete. */
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+        HttpServerExchange unfinished = parser().unfinished();
+        if (unfinished == null) {
+            return next.read(into);
+        }
+        Flow.dropParsedParameters(unfinished);
+        if (!head.arrived(parser().length())) {
+            refuse();
+            return -1;
+        } else if (head.needsReservation() && !head.isWaiting()) {
+            head.reserve().thenAccept(this::waitEnded);
+        }
+        return head.isWaiting() || !connection.isOpen() ? 0 : next.read(into);
+    }
+
+    /** Undertow calls this after a read that has returned nothing, and has started its timeout by then. */
+    @Override
+    public void resumeReads() {
+        if (head.isWaiting()) {
+            parser().stopTimeout();
+            next.suspendReads();
+        } else {
+            next.resumeReads();
+        }
+    }
+
+    private void waitEnded(boolean isGranted) {
+        if (isGranted) {
+            parser().startTimeout();
+            next.wakeupReads();
+        } else {
+            refuse();
+        }
+    }
+
+    /** Must be called after a long head. */
+    void trimBuffers() {
+        parser().trimBuffers();
+    }
+
+    /** Responds with 503, as far as the socket accepts it, and closes the connection. */
+    void refuse() {
+        try {
+            connection.getSinkChannel().write(ByteBuffer.wrap(OVERLOADED));
+            connection.getSinkChannel().flush();
+        } catch (IOException e) {
+            LOG.debug("a client has left", e);
+        }
+        IoUtils.safeClose(connection);
+    }
+}
