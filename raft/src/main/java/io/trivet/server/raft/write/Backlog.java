@@ -9,8 +9,6 @@ import java.util.function.Predicate;
  * The queue's lock guards it.
  */
 final class Backlog {
-    private static final long SMALL_BYTES = 1 << 10;
-
     /** Roughly how many bytes of large writes may be queued ahead of a small one. */
     private static final long LARGE_BYTES_AHEAD = 1 << 20;
 
@@ -35,14 +33,12 @@ final class Backlog {
     }
 
     /**
-     * An empty backlog takes even a message above the limits. Small writes are limited only by their number. Local clients leave headroom
-     * for the other members' windows, and for this node's own commands.
+     * An empty backlog takes even a message above the limits. Writes that may be overtaken leave headroom: for small writes, the other
+     * members' windows, and this node's own commands.
      */
     boolean hasRoomFor(PendingWrite write) {
-        long max = maxBytes + (write.hasLocalValues() ? 0 : 4 * SendWindow.BYTES_IN_FLIGHT);
-        boolean hasMemory =
-                write.bytes <= SMALL_BYTES * write.writes.size() || waiting.bytes() + deferred.bytes() < max;
-        return held == 0 || (held + write.writes.size() <= maxWrites && hasMemory);
+        long max = maxBytes + (write.mayBeOvertaken() ? 0 : 4 * SendWindow.BYTES_IN_FLIGHT);
+        return held == 0 || (held + write.writes.size() <= maxWrites && waiting.bytes() + deferred.bytes() < max);
     }
 
     void add(PendingWrite write) {

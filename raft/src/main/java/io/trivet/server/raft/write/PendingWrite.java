@@ -99,7 +99,7 @@ final class PendingWrite {
     }
 
     /** Whether it carries values from a client of this node. */
-    boolean hasLocalValues() {
+    private boolean hasLocalValues() {
         Command command = writes.get(0).command();
         return !isForwarded
                 && (command instanceof Command.Put
