@@ -76,6 +76,12 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} syncs slowly, and writes wait for it"
           runbook: docs/troubleshooting.md#everything-is-slow
+      - alert: TrivetHeapFull
+        expr: increase(trivet_heap_full_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has refused large requests and closed connections, as its heap was nearly full"
+          runbook: docs/troubleshooting.md#the-heap-is-nearly-full
       - alert: TrivetSnapshotFails
         expr: increase(trivet_snapshot_failures_total[1h]) > 0
         labels: {severity: warning}

@@ -273,6 +273,8 @@ tests:
         values: 0+10x400
       - series: trivet_snapshot_failures_total{instance="b"}
         values: 0+1x400
+      - series: trivet_heap_full_total{instance="b"}
+        values: 0+1x400
       - series: trivet_audit_failing{instance="b"}
         values: 1x400
       - series: trivet_audit_lines_total{instance="b", result="dropped"}
@@ -328,6 +330,13 @@ tests:
             exp_annotations:
               summary: The disk of b syncs slowly, and writes wait for it
               runbook: docs/troubleshooting.md#everything-is-slow
+      - eval_time: 10m
+        alertname: TrivetHeapFull
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: b}
+            exp_annotations:
+              summary: b has refused large requests and closed connections, as its heap was nearly full
+              runbook: docs/troubleshooting.md#the-heap-is-nearly-full
       - eval_time: 10m
         alertname: TrivetSnapshotFails
         exp_alerts:

@@ -180,7 +180,7 @@ final class Serving {
 
     private WatchService startWatches(StoreAccess access) {
         WatchQuota quota = new WatchQuota(
-                config.limits().maxWatches(), OpenFiles.ofProcess().forClients(config), listeners.memory.lasting());
+                config.limits().maxWatches(), OpenFiles.ofProcess().forClients(config));
         Duration leaderTimeout = config.raft().maxStalenessForWatches();
         return new WatchService(scheduler, access, store, quota, leaderTimeout, metrics);
     }

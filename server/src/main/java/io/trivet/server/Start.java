@@ -104,6 +104,7 @@ final class Start {
         MemoryBudget memory = MemoryBudget.of(config, host.memoryShares());
         Listeners listeners = new Listeners(scheduler, config, memory, parts, control::isIsolated);
         http = listeners.http;
+        host.heap().measure(listeners.http.breaker()::collected);
         host.supervisor().listens(listeners.http::readiness, listeners.clients.each());
         RepairMetrics.register(listeners.metrics, directory);
         new RepairDirectory(directory).recover();

@@ -49,12 +49,12 @@ final class TestNode implements AutoCloseable {
     }
 
     TestNode(Path folder, LogLevels levels, String... overrides) throws Exception {
-        this(folder, levels, 1, overrides);
+        this(folder, levels, 1, Heap.UNMEASURED, overrides);
     }
 
-    private TestNode(Path folder, LogLevels levels, int heapShares, String... overrides) throws Exception {
+    private TestNode(Path folder, LogLevels levels, int heapShares, Heap heap, String... overrides) throws Exception {
         Path data = Files.createDirectories(folder).resolve("data");
-        Host host = new Host((message, cause) -> fatal.set(message), Supervisor.NONE, levels, heapShares);
+        Host host = new Host((message, cause) -> fatal.set(message), Supervisor.NONE, levels, heapShares, heap);
         cluster = new EmbeddedCluster("test", id -> data, FreePorts::one, host);
         nodeConfig = load(overrides);
         start();
@@ -71,7 +71,12 @@ final class TestNode implements AutoCloseable {
     /** A settled node that budgets for about this much heap. */
     static TestNode withHeapShare(Path folder, long bytes) throws Exception {
         int shares = (int) Math.max(1, Runtime.getRuntime().maxMemory() / bytes);
-        return new TestNode(folder, LogLevels.FIXED, shares).after(EmbeddedCluster::awaitSettled);
+        return new TestNode(folder, LogLevels.FIXED, shares, Heap.UNMEASURED).after(EmbeddedCluster::awaitSettled);
+    }
+
+    /** A settled node that is told how full its heap is. */
+    static TestNode withHeap(Path folder, Heap heap) throws Exception {
+        return new TestNode(folder, LogLevels.FIXED, 1, heap).after(EmbeddedCluster::awaitSettled);
     }
 
     /** A node that serves linearizable reads. */

@@ -3,15 +3,15 @@ package io.trivet.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.etcd.RangeResponse;
-import io.trivet.etcd.RangeRequest;
 import com.google.protobuf.ByteString;
-import java.time.Duration;
+import io.trivet.etcd.RangeRequest;
+import io.trivet.etcd.RangeResponse;
 import io.trivet.testing.Poll;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

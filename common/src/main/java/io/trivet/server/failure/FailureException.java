@@ -30,6 +30,11 @@ public final class FailureException extends RuntimeException {
         return unavailable(Cause.STOPPING, "this node is shutting down");
     }
 
+    /** Nothing has happened, because this node has no memory for more than small requests. */
+    public static FailureException heapFull() {
+        return unavailable(Cause.OVERLOADED, "this node's heap is nearly full, so it admits only small requests");
+    }
+
     /** A write may have been applied, may be applied later, or never will be. */
     public static FailureException unknown(String detail) {
         return new FailureException(new Failure.Unknown(detail));

@@ -26,7 +26,7 @@ public final class HeadMemory extends Transfers.Transfer {
     public HeadMemory(Transfers connection, int maxLength, Runnable stalled) {
         connection.super(true, null);
         this.connection = connection;
-        this.lasting = connection.memory.lasting();
+        this.lasting = connection.lasting();
         this.largestBytes = FlowLimits.headBytes(maxLength) + FlowLimits.requestBytes(FlowLimits.SMALL_BYTES);
         this.stalled = stalled;
     }

@@ -1,10 +1,10 @@
 package io.trivet.server.flow;
 
-import java.util.List;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.MemoryBudget;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
@@ -38,10 +38,13 @@ public final class NodeMemory {
     /** Limits the large bodies within {@link #lasting}, so that lock waiters leave most of that to watches. */
     final Quota lastingBodies;
 
+    private volatile boolean isHeapFull;
+
     public NodeMemory(Scheduler scheduler, MemoryBudget budget) {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.budget = budget;
-        this.lasting = new Quota(budget.maxLastingBytes());
+        long maxLasting = budget.maxLastingBytes();
+        this.lasting = new Quota(() -> isHeapFull ? 0 : maxLasting);
         this.requests = new Pool(yielding(budget::transferBytes), FlowLimits.requestBytes(FlowLimits.SMALL_BYTES));
         this.transactions = new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES);
         this.responses =
@@ -64,6 +67,15 @@ public final class NodeMemory {
      */
     boolean precedes(Pool held, Pool awaited) {
         return order.indexOf(held) < order.indexOf(awaited);
+    }
+
+    /** Whether the heap is nearly full. Large requests, streams, watches and waiters are then refused. */
+    public boolean isHeapFull() {
+        return isHeapFull;
+    }
+
+    public void setHeapFull(boolean isFull) {
+        isHeapFull = isFull;
     }
 
     public MemoryBudget budget() {

@@ -300,10 +300,14 @@ public final class Pool {
             return reservation;
         }
 
-        public boolean isEmpty() {
+        long held() {
             synchronized (Pool.this) {
-                return small.held + large.held == 0;
+                return small.held + large.held;
             }
+        }
+
+        public boolean isEmpty() {
+            return held() == 0;
         }
 
         /** Whether this account holds memory while another one waits. */

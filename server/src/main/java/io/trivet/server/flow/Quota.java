@@ -2,18 +2,32 @@ package io.trivet.server.flow;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Counts bytes against a limit, for users that cannot wait for memory. Thread-safe. */
 public final class Quota {
     private final LongSupplier limit;
     private final AtomicLong used = new AtomicLong();
 
+    /** The quota of which this is a {@link #part}; null if it is a whole one. */
+    private final @Nullable Quota whole;
+
     public Quota(long limit) {
         this(() -> limit);
     }
 
     Quota(LongSupplier limit) {
+        this(limit, null);
+    }
+
+    private Quota(LongSupplier limit, @Nullable Quota whole) {
         this.limit = limit;
+        this.whole = whole;
+    }
+
+    /** Returns a quota that takes from this one, and counts only what one user has taken. */
+    Quota part() {
+        return new Quota(limit, this);
     }
 
     public long used() {
@@ -35,12 +49,20 @@ public final class Quota {
     }
 
     private boolean tryTake(long bytes, long max) {
-        return used.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
+        if (whole == null) {
+            return used.getAndUpdate(now -> now + bytes <= max ? now + bytes : now) + bytes <= max;
+        }
+        boolean fits = whole.tryTake(bytes, max);
+        used.addAndGet(fits ? bytes : 0);
+        return fits;
     }
 
     /** Takes bytes, even above the limit. */
     public void take(long bytes) {
         used.addAndGet(bytes);
+        if (whole != null) {
+            whole.take(bytes);
+        }
     }
 
     public void release(long bytes) {

@@ -162,7 +162,9 @@ public final class RequestMemory {
      */
     public synchronized boolean tryReserveTransaction(long parts) {
         long bytes = FlowLimits.transactionBytes(parts);
-        return bytes == 0 || transaction != null || holdTransaction(connection.tryReserve(connection.transactions, bytes));
+        return bytes == 0
+                || transaction != null
+                || holdTransaction(connection.tryReserve(connection.transactions, bytes));
     }
 
     /**
@@ -189,7 +191,7 @@ public final class RequestMemory {
             return true;
         } else if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
             return false;
-        } else if (!memory.lasting().tryTake(bytesWith(bodyBytes))) {
+        } else if (!connection.lasting().tryTake(bytesWith(bodyBytes))) {
             memory.lastingBodies.release(lastingBodyBytes());
             return false;
         }
@@ -206,7 +208,7 @@ public final class RequestMemory {
     public synchronized void stay() {
         if (!isLasting) {
             memory.lastingBodies.take(lastingBodyBytes());
-            memory.lasting().take(bytesWith(bodyBytes));
+            connection.lasting().take(bytesWith(bodyBytes));
             becomeLasting();
         }
     }
@@ -351,7 +353,7 @@ public final class RequestMemory {
         if (isLasting) {
             isLasting = false;
             memory.lastingBodies.release(lastingBodyBytes());
-            memory.lasting().release(bytesWith(bodyBytes));
+            connection.lasting().release(bytesWith(bodyBytes));
         }
     }
 

@@ -56,6 +56,7 @@ public final class Transfers {
     final Pool.Account transactions;
 
     private final Pool.Account responses;
+    private final Quota lasting;
     private final Scheduler scheduler;
     private final Timeouts timeouts;
     private final Link link;
@@ -78,6 +79,7 @@ public final class Transfers {
         this.requests = memory.requests.new Account();
         this.transactions = memory.transactions.new Account();
         this.responses = memory.responses().new Account();
+        this.lasting = memory.lasting().part();
         this.progressNanos = scheduler.nanoTime();
     }
 
@@ -87,6 +89,17 @@ public final class Transfers {
 
     public Pool.Account responses() {
         return responses;
+    }
+
+    /** The part of {@link NodeMemory#lasting} for this connection's streams, watches and waiters. */
+    public Quota lasting() {
+        return lasting;
+    }
+
+    /** How much memory closing the connection would free. One small request does not count, as it is about to complete. */
+    public long heldBytes() {
+        long inPools = requests.held() + transactions.held() + responses.held();
+        return lasting.used() + (memory.requests.isSmall(inPools) ? 0 : inPools);
     }
 
     /**
@@ -103,9 +116,13 @@ public final class Transfers {
         return movedBytes;
     }
 
-    /** Reserves memory of one of this connection's accounts for a new request. Returns null if it would have to wait. */
+    /** Reserves memory of one of this connection's accounts for a request. Returns null if it would have to wait. */
     Pool.@Nullable Reservation tryReserve(Pool.Account account, long bytes) {
-        return account.tryReserve(bytes);
+        return isRefused(account, bytes) ? null : account.tryReserve(bytes);
+    }
+
+    private boolean isRefused(Pool.Account account, long bytes) {
+        return memory.isHeapFull() && !account.pool().isSmall(bytes);
     }
 
     /**
@@ -113,10 +130,14 @@ public final class Transfers {
      * caller that completes it first cancels the reservation.
      *
      * @param deadline the time that the client has given; without one, the wait lasts while the connection makes progress
-     * @return null on timeout
+     * @return null on timeout, and at once for a large reservation while the heap is full
      */
     CompletableFuture<Pool.@Nullable Reservation> await(Pool.Account account, long bytes, @Nullable Duration deadline) {
         CompletableFuture<Pool.@Nullable Reservation> result = new CompletableFuture<>();
+        if (isRefused(account, bytes)) {
+            result.complete(null);
+            return result;
+        }
         Pool.Reservation reservation = account.reserve(bytes, held -> link.execute(() -> result.complete(held)));
         result.whenComplete((held, failure) -> {
             if (held == null) {

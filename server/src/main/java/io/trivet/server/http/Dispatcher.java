@@ -5,8 +5,9 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
-import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.server.http.access.IncarnationGuard;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.audit.RequestAudit;
@@ -73,6 +74,7 @@ final class Dispatcher implements HttpHandler {
 
     private final Scheduler scheduler;
     private final Limits limits;
+    private final NodeMemory memory;
     private final AccessGuard access;
     private final OriginPolicy origins;
     private final ClientConnections connections;
@@ -93,6 +95,7 @@ final class Dispatcher implements HttpHandler {
     Dispatcher(
             Scheduler scheduler,
             NodeConfig config,
+            NodeMemory memory,
             AccessGuard access,
             ClientConnections connections,
             Responder responder,
@@ -101,6 +104,7 @@ final class Dispatcher implements HttpHandler {
             RequestLoad load) {
         this.scheduler = scheduler;
         this.limits = config.limits();
+        this.memory = memory;
         this.access = access;
         this.origins = new OriginPolicy(config.http().allowedOrigins());
         this.connections = connections;
@@ -201,7 +205,7 @@ final class Dispatcher implements HttpHandler {
                     () -> authorized.whenComplete(
                             (caller, refusal) -> receive(exchange, route, path, caller, refusal)));
         } else if (!Flow.memory(exchange).buffer(0, 0)) {
-            sendAtOnce(exchange, refusal(exchange, BodyReader.noMemory(), route.write()));
+            sendAtOnce(exchange, refusal(exchange, BodyReception.noMemory(), route.write()));
         } else {
             exchange.dispatch(
                     SameThreadExecutor.INSTANCE,
@@ -287,7 +291,8 @@ final class Dispatcher implements HttpHandler {
 
     private Response refusal(HttpServerExchange exchange, Throwable failure, boolean write) {
         responder.mayHold(exchange);
-        return errors(exchange, rawPath(exchange)).response(failure, write);
+        boolean isForHeap = memory.isHeapFull() && ErrorResponses.isOverload(failure);
+        return errors(exchange, rawPath(exchange)).response(isForHeap ? FailureException.heapFull() : failure, write);
     }
 
     private static ErrorFormat errors(HttpServerExchange exchange, String path) {
@@ -306,7 +311,7 @@ final class Dispatcher implements HttpHandler {
     private void count(HttpServerExchange exchange, String route, String method, long begun) {
         exchange.setStatusCode(CLIENT_LEFT); // until there is a response
         RequestEnd.then(exchange, () -> {
-            Flow.memory(exchange).exchangeCompleted();
+            Flow.of(exchange).exchangeCompleted();
             try {
                 ended(exchange, route, method, scheduler.nanoTime() - begun);
             } catch (RuntimeException | Error e) { // Undertow would close the connection, and lose the response
@@ -338,22 +343,26 @@ final class Dispatcher implements HttpHandler {
         Supplier<CompletableFuture<Response>> attempt = () -> call(exchange, route, path, caller, body)
                 .exceptionallyCompose(failure -> access.reconsider(exchange, route, path, failure)
                         .thenComposeAsync(now -> call(exchange, route, path, now, body), exchange.getIoThread()));
-        RequestMemory memory = Flow.memory(exchange);
         Runnable respond = () -> attempt.get()
-                .thenCompose(response -> isRepeatable(exchange, route, path)
+                .thenCompose(response -> mayWaitForResponse(exchange, route, path)
                         ? responder.reserveForRead(exchange, response, attempt)
                         : CompletableFuture.completedFuture(response))
                 .whenComplete((response, failure) -> send(
                         exchange,
                         failure == null ? response : refusal(exchange, failure, route.write()),
                         route.write()))
-                .whenComplete((response, failure) -> memory.workEnds());
+                .whenComplete((response, failure) -> Flow.memory(exchange).workEnds());
         Flow.of(exchange).workBegins();
         if (body.length <= FlowLimits.SMALL_BYTES) {
             respond.run();
         } else {
             LONG_BODIES.get().run(body.length, respond);
         }
+    }
+
+    /** A full heap refuses the large responses that would wait, and the metrics are needed most then. */
+    private boolean mayWaitForResponse(HttpServerExchange exchange, Route route, String path) {
+        return isRepeatable(exchange, route, path) && !(memory.isHeapFull() && Routes.isForMonitoring(path));
     }
 
     /** Whether the request only reads, and so may be repeated. An operator's action is neither a write nor a read. */

@@ -65,6 +65,7 @@ public final class HttpServer {
     private final Dispatcher dispatcher;
     private final ResponseLimits responseLimits;
     private final ClientConnections connections;
+    private final HeapBreaker breaker;
     private final LastingResponses lasting;
     private final Authenticator authenticator;
     private final RequestLoad load;
@@ -112,12 +113,14 @@ public final class HttpServer {
                 NodeMemory::requestBytes);
         responseLimits = new ResponseLimits(scheduler, http.idleTimeout());
         connections = new ClientConnections(scheduler, config, tls, opened, memory);
+        breaker = new HeapBreaker(memory, connections, metrics);
         lasting = new LastingResponses();
         load = new RequestLoad(scheduler, config);
         access = new AccessGuard(scheduler, config, authenticator);
         dispatcher = new Dispatcher(
                 scheduler,
                 config,
+                memory,
                 access,
                 connections,
                 new Responder(responseLimits, lasting),
@@ -190,6 +193,10 @@ public final class HttpServer {
     /** The result of {@code /readyz}. Does not block. */
     public Health readiness() {
         return probes.ready();
+    }
+
+    public HeapBreaker breaker() {
+        return breaker;
     }
 
     public RequestLoad load() {

@@ -106,6 +106,14 @@ final class AlertRules {
                     SLOW,
                     "The disk of {{ $labels.instance }} syncs slowly, and writes wait for it"),
             new AlertRule(
+                    "TrivetHeapFull",
+                    CRITICAL,
+                    over(ofMinutes(15), Kind.INCREASE, Selector.of("trivet.heap.full"))
+                            .above(0),
+                    ZERO,
+                    "The heap is nearly full",
+                    "{{ $labels.instance }} has refused large requests and closed connections, as its heap was nearly full"),
+            new AlertRule(
                     "TrivetSnapshotFails",
                     WARNING,
                     over(ofHours(1), Kind.INCREASE, Selector.of("trivet.snapshot.failures"))

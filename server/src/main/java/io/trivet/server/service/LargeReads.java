@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.NodeMemory;
 import io.trivet.statemachine.disk.ReadBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,10 +16,13 @@ import java.util.function.Supplier;
  * results are in memory before they count as responses. Thread-safe.
  */
 final class LargeReads {
+    private final NodeMemory memory;
     private final Executor threads;
 
-    /** @param bytes the memory for results, which determines the number of threads */
-    LargeReads(Scheduler scheduler, long bytes) {
+    /** The memory for results determines the number of threads. */
+    LargeReads(Scheduler scheduler, NodeMemory memory) {
+        long bytes = memory.budget().resultBytes();
+        this.memory = memory;
         this.threads =
                 scheduler.pool("trivet-large-reads", (int) Math.max(2, Math.min(16, bytes / FlowLimits.RESULT_BYTES)));
     }
@@ -36,6 +40,8 @@ final class LargeReads {
                     () -> {
                         if (deadline.hasPassed()) {
                             throw FailureException.late("the read waited for other large reads until its timeout");
+                        } else if (memory.isHeapFull()) {
+                            throw FailureException.heapFull();
                         }
                         return read.get();
                     },

@@ -1,13 +1,12 @@
 package io.trivet.server.service;
 
-import io.trivet.server.flow.Pool;
-import java.util.function.Consumer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
+import io.trivet.server.flow.Pool;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +138,12 @@ public final class ListService implements AutoCloseable {
      *     {@link Sorts} abort it; unless it fails, it is responsible for closing the reader
      */
     public <T> CompletableFuture<T> read(
-            KeyRange range, RangeFilter filter, ReadOptions options, Executor thread, Consumer<Pool> beforeWait, Function<RangeReader, T> first) {
+            KeyRange range,
+            RangeFilter filter,
+            ReadOptions options,
+            Executor thread,
+            Consumer<Pool> beforeWait,
+            Function<RangeReader, T> first) {
         Deadline deadline = options.deadline(scheduler).latest();
         Function<Sorts.Sort, T> read = sort -> {
             HeldView view = hold();

@@ -1,6 +1,5 @@
 package io.trivet.server.service;
 
-import java.util.function.Consumer;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,7 @@ final class Sorts {
     private final Scheduler scheduler;
     private final Executor executor;
     private final Executor sorter;
+    private final NodeMemory node;
     private final Pool pool;
     private final long largestBytes;
 
@@ -48,6 +49,7 @@ final class Sorts {
         this.scheduler = scheduler;
         this.executor = executor;
         this.sorter = scheduler.pool("trivet-sorts", 1);
+        this.node = memory;
         this.pool = memory.sorts();
         this.largestBytes = memory.budget().largestSortBytes();
     }
@@ -65,7 +67,8 @@ final class Sorts {
      * @param beforeWait is called with the pool before the read waits for it
      * @param read must eventually close the sort, unless it fails
      */
-    <T> CompletableFuture<T> read(LargeReads large, Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
+    <T> CompletableFuture<T> read(
+            LargeReads large, Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
         return DONE.thenCompose(now -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> attempt(null, read)))
                 .exceptionallyCompose(failure -> Threads.unwrap(failure) instanceof LargeException
                         ? inTurn(deadline, beforeWait, read)
@@ -73,6 +76,9 @@ final class Sorts {
     }
 
     private <T> CompletableFuture<T> inTurn(Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
+        if (node.isHeapFull()) {
+            throw FailureException.heapFull();
+        }
         beforeWait.accept(pool);
         return reserve(turns, deadline)
                 .thenCompose(turn -> reserve(pool, deadline)

@@ -76,7 +76,7 @@ public final class StoreAccess {
         this.workers = workers;
         this.permits = new Semaphore(maxReads);
         this.memory = memory;
-        this.large = new LargeReads(scheduler, memory.budget().resultBytes());
+        this.large = new LargeReads(scheduler, memory);
         this.fatal = fatal;
         this.metrics = new KeyValueMetrics(scheduler, metrics);
     }

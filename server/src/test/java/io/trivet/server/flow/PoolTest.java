@@ -81,9 +81,8 @@ class PoolTest {
 
     @Test
     void when_oneWaitsForSlowHolders_then_othersUseWhatIsFree_forAsLongAsItTakes() {
-        List<Reservation> slow = Stream.generate(() -> pool.new Account().take(200))
-                .limit(3)
-                .toList();
+        List<Reservation> slow =
+                Stream.generate(() -> pool.new Account().take(200)).limit(3).toList();
         Reservation fourth = queue(first, 200, "fourth");
         for (int i = 0; i < 100; i++) {
             Reservation passing = queue(second, 50, "passing");

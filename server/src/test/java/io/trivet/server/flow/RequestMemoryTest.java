@@ -2,9 +2,9 @@ package io.trivet.server.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.MemoryBudget;
 import java.time.Duration;

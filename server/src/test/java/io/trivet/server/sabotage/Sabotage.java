@@ -49,7 +49,8 @@ enum Sabotage {
     REMOVED_VOTER(RemovedVoter.class, "io.trivet.server.raft.membership.Members", named("standsWith")),
     UNARCHIVED_ENTRY(UnarchivedEntry.class, "io.trivet.client.admin.LogPage", isConstructor()),
     DIFFERENT_ARCHIVE(DifferentArchive.class, "io.trivet.client.admin.LogPage$Entry", isConstructor()),
-    DIFFERENT_REPLICA(DifferentReplica.class, "io.trivet.statemachine.ApplyBatch", named("put"));
+    DIFFERENT_REPLICA(DifferentReplica.class, "io.trivet.statemachine.ApplyBatch", named("put")),
+    UNCOUNTED_MEMORY(UncountedMemory.class, "io.trivet.server.http.connection.Flow", named("begin"));
 
     private final Class<?> advice;
     private final String target;

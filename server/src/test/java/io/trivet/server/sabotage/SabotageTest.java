@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class SabotageTest {
     private static final Path TORTURE = Path.of("../tests/e2e/src/test/java/io/trivet/torture/it/SabotageIT.java");
+    private static final Path HEAP = TORTURE.resolveSibling("HeapFullIT.java");
     private static final Path SIMULATION =
             Path.of("../tests/simulation/src/test/java/io/trivet/simulation/it/SabotageIT.java");
 
@@ -34,7 +35,8 @@ class SabotageTest {
     @Test
     void when_thereIsASabotage_then_aTestRunsIt() throws IOException {
         for (Sabotage sabotage : Sabotage.values()) {
-            assertTrue(runs(TORTURE, sabotage) || runs(SIMULATION, sabotage), sabotage::toString);
+            assertTrue(
+                    runs(TORTURE, sabotage) || runs(SIMULATION, sabotage) || runs(HEAP, sabotage), sabotage::toString);
         }
     }
 

@@ -1,13 +1,13 @@
 package io.trivet.server.http.connection;
 
-import io.undertow.UndertowOptions;
-import io.trivet.server.flow.RequestMemory;
-import io.trivet.server.flow.HeadMemory;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.flow.HeadMemory;
 import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.flow.Transfers;
 import io.trivet.server.transport.IoThreads;
+import io.undertow.UndertowOptions;
 import io.undertow.protocols.http2.Http2Channel;
 import io.undertow.protocols.http2.Internals;
 import io.undertow.server.AbstractServerConnection;

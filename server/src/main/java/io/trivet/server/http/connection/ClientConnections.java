@@ -1,6 +1,6 @@
 package io.trivet.server.http.connection;
 
-import io.undertow.server.protocol.http.HeadParser;
+import java.util.ArrayList;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.NodeConfig;
@@ -12,9 +12,11 @@ import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.TlsConnections;
 import io.undertow.protocols.http2.Internals;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HeadParser;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -234,6 +236,30 @@ public final class ClientConnections {
         isAborted = true;
         return CompletableFuture.allOf(
                 open.stream().map(ClientConnection::abort).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * Closes the connections that hold most, until those have held half of what all hold. What has filled the heap is not
+     * counted, so the count can only give their order.
+     *
+     * @return how many it closes
+     */
+    public int closeLargest() {
+        record Holder(ClientConnection client, long bytes) {}
+        List<Holder> holders = open.stream()
+                .filter(ClientConnection::isOpen)
+                .map(client -> new Holder(client, client.transfers.heldBytes()))
+                .sorted(Comparator.comparingLong(Holder::bytes).reversed())
+                .toList();
+        long all = holders.stream().mapToLong(Holder::bytes).sum();
+        List<CompletableFuture<Void>> closed = new ArrayList<>();
+        for (long freed = 0; 2 * freed < all; ) {
+            Holder next = holders.get(closed.size());
+            closed.add(next.client().abort());
+            freed += next.bytes();
+        }
+        CompletableFuture.allOf(closed.toArray(CompletableFuture<?>[]::new)).thenRun(this::removeClosed);
+        return closed.size();
     }
 
     private void closeIdle() {

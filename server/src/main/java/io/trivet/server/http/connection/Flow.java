@@ -1,6 +1,5 @@
 package io.trivet.server.http.connection;
 
-import java.util.Set;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.flow.Transfers;
@@ -8,6 +7,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderValues;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class Flow implements RequestMemory.Client {
     }
 
     /**
-     * Must be called before any other method of this class. The caller must end the request's {@link #memory}.
+     * Must be called before any other method of this class. {@link #exchangeCompleted} must follow.
      *
      * @param deadline supplies {@link #deadline}
      */
@@ -104,6 +104,15 @@ public final class Flow implements RequestMemory.Client {
                 || !client.isOpen()
                 || !(ClientConnection.isHttp1(exchange)
                         || client.streams.isResponseOpen(Http2Requests.stream(exchange)));
+    }
+
+    /** Must be called when the exchange has completed. If this node has closed the connection, no read would notice that. */
+    public void exchangeCompleted() {
+        memory.exchangeCompleted();
+        CompletableFuture<Void> left = departure;
+        if (left != null && !ClientConnection.of(exchange).isOpen()) {
+            left.complete(null);
+        }
     }
 
     /** Must be called on the I/O thread, before the endpoint. */

@@ -27,9 +27,11 @@ final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> 
             are arriving at this node","code":"overloaded","outcome":"not_applied"}
             """;
 
-    private static final byte[] OVERLOADED = ("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"
-                    + "Retry-After: 1\r\nConnection: close\r\nContent-Length: " + PROBLEM.length() + "\r\n\r\n" + PROBLEM)
-            .getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] OVERLOADED =
+            ("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"
+                            + "Retry-After: 1\r\nConnection: close\r\nContent-Length: " + PROBLEM.length() + "\r\n\r\n"
+                            + PROBLEM)
+                    .getBytes(StandardCharsets.US_ASCII);
 
     private final StreamConnection connection;
     private final HeadMemory head;
@@ -45,7 +47,8 @@ final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> 
 
     private HeadParser parser() {
         if (parser == null) {
-            parser = new HeadParser(Objects.requireNonNull(connection.getSourceChannel().getReadListener()));
+            parser = new HeadParser(
+                    Objects.requireNonNull(connection.getSourceChannel().getReadListener()));
         }
         return parser;
     }

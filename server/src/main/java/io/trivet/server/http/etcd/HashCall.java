@@ -55,7 +55,13 @@ final class HashCall {
 
     private CompletableFuture<HashKVResponse> hash(Request request, HashKVRequest message, Consistency consistency) {
         ReadOptions options = request.readOptions(consistency, Math.max(0, message.getRevision()));
-        return lists.read(KeyRange.ALL, RangeFilter.ALL, options, request.executor(), request::beforeWait, reader -> hash(reader, options))
+        return lists.read(
+                        KeyRange.ALL,
+                        RangeFilter.ALL,
+                        options,
+                        request.executor(),
+                        request::beforeWait,
+                        reader -> hash(reader, options))
                 .thenCompose(Function.identity());
     }
 

@@ -208,7 +208,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
      */
     static Watcher watcher(Request request, KeyRange keys, boolean isFirst) {
         Authorization authorization = request.authorization();
-        return new Watcher(() -> authorization.mayStillRead(keys), isFirst && request.ownsConnection());
+        return new Watcher(
+                () -> authorization.mayStillRead(keys), isFirst && request.ownsConnection(), request.lastingMemory());
     }
 
     private long newId(WatchCreateRequest createRequest) {

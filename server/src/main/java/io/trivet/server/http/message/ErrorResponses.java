@@ -320,6 +320,13 @@ public final class ErrorResponses {
         return exception(503, "overloaded", "The node is overloaded", detail);
     }
 
+    /** Whether a request has failed because the node is overloaded. */
+    public static boolean isOverload(Throwable failure) {
+        return Threads.unwrap(failure) instanceof ProblemException refusal
+                ? refusal.problem().code().equals("overloaded")
+                : Failure.causeOf(failure) == Failure.Cause.OVERLOADED;
+    }
+
     /** @param rate the maximum number of requests per second */
     public static ProblemException rateExceeded(int rate) {
         return exception(

@@ -1,11 +1,12 @@
 package io.trivet.server.http.message;
 
-import io.trivet.server.flow.Pool;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.config.Quantity;
+import io.trivet.server.flow.Pool;
+import io.trivet.server.flow.Quota;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
@@ -293,6 +294,11 @@ public final class Request {
         expectLongRunning(exchange);
         Flow.of(exchange).probe();
         return new WaitingClient(Flow.of(exchange).departure(), authorization::isCurrent, this::tryStay);
+    }
+
+    /** See {@link io.trivet.server.flow.Transfers#lasting}. */
+    public Quota lastingMemory() {
+        return Flow.transfers(exchange).lasting();
     }
 
     /** See {@link io.trivet.server.flow.RequestMemory#tryStay}. */

@@ -78,7 +78,8 @@ public final class WatchHandler {
                 keys(request), start(request), revision(request), isWithState(parameters), until(parameters));
         // Without an id, a browser would repeat its "from", to whichever cluster responds then.
         boolean beginsWithId = !lines && asked.start() == Start.AT;
-        Watcher watcher = new Watcher(request.authorization()::isCurrent, request.ownsConnection());
+        Watcher watcher =
+                new Watcher(request.authorization()::isCurrent, request.ownsConnection(), request.lastingMemory());
         return watches.open(asked, watcher, request.timeout(), request.executor())
                 .thenApply(watch -> new Response(
                         200,

@@ -3,7 +3,6 @@ package io.trivet.server.service.watch;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.flow.FlowLimits;
-import io.trivet.server.flow.Quota;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
@@ -12,19 +11,14 @@ public final class WatchQuota {
 
     private final int maxWatches;
     private final int maxOwned;
-    private final Quota memory;
 
     private int watches;
     private int owned;
 
-    /**
-     * @param maxConnections the limit for all clients. Watches leave a tenth of it to writes and readiness probes
-     * @param memory the quota that watches share with connections, streams and waiters
-     */
-    public WatchQuota(int maxWatches, int maxConnections, Quota memory) {
+    /** @param maxConnections the limit for all clients. Watches leave a tenth of it to writes and readiness probes */
+    public WatchQuota(int maxWatches, int maxConnections) {
         this.maxWatches = maxWatches;
         this.maxOwned = Math.max(1, maxConnections - maxConnections / 10);
-        this.memory = memory;
     }
 
     /** @throws FailureException when there is no room for the watch */
@@ -33,7 +27,7 @@ public final class WatchQuota {
             throw overloaded("this node has as many watches as limits.max_watches allows");
         } else if (watcher.ownsConnection() && owned == maxOwned) {
             throw overloaded("watches have nine tenths of the connections that this node accepts");
-        } else if (!memory.tryTakeSpare(bytes(keys))) {
+        } else if (!watcher.memory().tryTakeSpare(bytes(keys))) {
             throw overloaded("watches take all the memory that this node has for them");
         }
         add(1, watcher);
@@ -41,7 +35,7 @@ public final class WatchQuota {
 
     synchronized void release(WatchedKeys keys, Watcher watcher) {
         add(-1, watcher);
-        memory.release(bytes(keys));
+        watcher.memory().release(bytes(keys));
     }
 
     private void add(int count, Watcher watcher) {

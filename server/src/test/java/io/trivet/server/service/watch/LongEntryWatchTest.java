@@ -67,17 +67,12 @@ class LongEntryWatchTest {
 
     private Watch watch(AppliedLog log, Store store) {
         WatchService service = new WatchService(
-                scheduler,
-                log.access(scheduler, 100),
-                store,
-                new WatchQuota(1, 1, new Quota(Long.MAX_VALUE)),
-                LEADER_TIMEOUT,
-                new Metrics());
+                scheduler, log.access(scheduler, 100), store, new WatchQuota(1, 1), LEADER_TIMEOUT, new Metrics());
         WatchRequest request =
                 new WatchRequest(WatchedKeys.of(KeyRange.ALL), WatchRequest.Start.NOW, 0, false, Long.MAX_VALUE);
         return service.openHere(
                         request,
-                        new Watcher(() -> true, false),
+                        new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
                         LEADER_TIMEOUT,
                         CompletableFuture.completedFuture(store.revision()))
                 .join();

@@ -11,10 +11,11 @@ import org.junit.jupiter.api.Test;
 class WatchQuotaTest {
     private static final WatchedKeys SHORT = WatchedKeys.of(KeyRange.ofKey(new byte[1]));
     private static final WatchedKeys LONG = WatchedKeys.of(KeyRange.ofKey(new byte[4096]));
-    private static final Watcher OWNING = new Watcher(() -> true, true);
-    private static final Watcher SHARING = new Watcher(() -> true, false);
 
-    private final WatchQuota quota = new WatchQuota(100, 10, new Quota(400_000 * 8 / 7));
+    private final Quota memory = new Quota(400_000 * 8 / 7);
+    private final Watcher owning = new Watcher(() -> true, true, memory);
+    private final Watcher sharing = new Watcher(() -> true, false, memory);
+    private final WatchQuota quota = new WatchQuota(100, 10);
 
     private int fill(WatchedKeys keys, Watcher watcher) {
         int taken = 0;
@@ -32,12 +33,12 @@ class WatchQuotaTest {
 
     @Test
     void onlyWatchesWithAConnectionOfTheirOwnCountForTheConnections() {
-        assertEquals(9, fill(SHORT, OWNING));
-        assertEquals(91, fill(SHORT, SHARING));
+        assertEquals(9, fill(SHORT, owning));
+        assertEquals(91, fill(SHORT, sharing));
     }
 
     @Test
     void longKeysFillTheMemoryFirst() {
-        assertEquals(22, fill(LONG, SHARING));
+        assertEquals(22, fill(LONG, sharing));
     }
 }

@@ -129,12 +129,7 @@ class WatchServiceTest {
         log = new Confirming(store);
         StoreAccess access = log.access(SystemScheduler.INSTANCE, 100);
         service = new WatchService(
-                SystemScheduler.INSTANCE,
-                access,
-                store,
-                new WatchQuota(100, 100, new Quota(Long.MAX_VALUE)),
-                Duration.ofDays(1),
-                metrics);
+                SystemScheduler.INSTANCE, access, store, new WatchQuota(100, 100), Duration.ofDays(1), metrics);
     }
 
     @AfterEach
@@ -146,7 +141,11 @@ class WatchServiceTest {
 
     private Watch open(WatchedKeys keys, long until) {
         WatchRequest request = new WatchRequest(keys, Start.NOW, 0, false, until);
-        return service.open(request, new Watcher(() -> true, false), Duration.ofSeconds(9), Runnable::run)
+        return service.open(
+                        request,
+                        new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
+                        Duration.ofSeconds(9),
+                        Runnable::run)
                 .join();
     }
 
@@ -209,7 +208,11 @@ class WatchServiceTest {
         apply(List.of(store), 1, new Command.Put(bytes("a"), bytes("1"), "", Condition.ALWAYS));
         WatchRequest request = new WatchRequest(WATCHED.get(0), Start.AT_ANY, first, false, Long.MAX_VALUE);
         Semaphore ready = new Semaphore(0);
-        try (Watch watch = service.open(request, new Watcher(() -> true, false), Duration.ofSeconds(9), Runnable::run)
+        try (Watch watch = service.open(
+                        request,
+                        new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
+                        Duration.ofSeconds(9),
+                        Runnable::run)
                 .join()) {
             assertNull(watch.poll(ready::release));
             ready.acquire(); // it has joined those that keep up
@@ -268,7 +271,11 @@ class WatchServiceTest {
                 new WatchRequest(new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL), Start.AT, 1, false, 3_000);
         Semaphore ready = new Semaphore(0);
         long lastTold = 0;
-        try (Watch watch = service.open(request, new Watcher(() -> true, false), Duration.ofSeconds(9), Runnable::run)
+        try (Watch watch = service.open(
+                        request,
+                        new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
+                        Duration.ofSeconds(9),
+                        Runnable::run)
                 .join()) {
             for (boolean ended = false; !ended; ready.acquire(ended ? 0 : 1)) {
                 long before = lastTold;
@@ -302,7 +309,10 @@ class WatchServiceTest {
             return true;
         };
         try (Watch watch = service.openHere(
-                        request, new Watcher(allowed, false), Duration.ofMillis(1_500), service.here(Runnable::run))
+                        request,
+                        new Watcher(allowed, false, new Quota(Long.MAX_VALUE)),
+                        Duration.ofMillis(1_500),
+                        service.here(Runnable::run))
                 .join()) {
             standsStill.set(true);
             asked.drainPermits();

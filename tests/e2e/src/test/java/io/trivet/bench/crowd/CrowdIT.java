@@ -130,6 +130,7 @@ class CrowdIT {
                     "trivet_http_request_memory_bytes 0.0",
                     "trivet_http_unread_bytes 0.0",
                     "trivet_watches 0.0",
+                    "trivet_heap_full_total 0.0",
                     "trivet_http_requests_in_flight 1.0")) {
                 Poll.until(metric, () -> new Http(crowd).metrics().contains(metric));
             }

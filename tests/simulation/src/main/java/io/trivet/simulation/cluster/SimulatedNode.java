@@ -3,7 +3,6 @@ package io.trivet.simulation.cluster;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.flow.NodeMemory;
-import io.trivet.server.flow.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.server.service.CompactionTask;
@@ -72,12 +71,7 @@ public record SimulatedNode(
         LockService locks = new LockService(scheduler, access, reads, writes, log, store, workers, LIMIT, METRICS);
         LeaseService leases = new LeaseService(access, store, workers);
         WatchService watches = new WatchService(
-                scheduler,
-                access,
-                store,
-                new WatchQuota(LIMIT, LIMIT, new Quota(Long.MAX_VALUE)),
-                Duration.ofSeconds(11),
-                METRICS);
+                scheduler, access, store, new WatchQuota(LIMIT, LIMIT), Duration.ofSeconds(11), METRICS);
         return new SimulatedNode(scheduler, store, client, access, reads, writes, lists, waits, locks, leases, watches);
     }
 }

@@ -3,6 +3,7 @@ package io.trivet.simulation.scenario;
 import static io.trivet.simulation.scenario.Requests.bytes;
 import static io.trivet.simulation.scenario.Requests.put;
 
+import io.trivet.server.flow.Quota;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.Watcher;
@@ -57,7 +58,7 @@ public final class QuickWatches implements Scenario {
         WatchRequest request = WatchRequest.resumable(KeyRange.ofKey(key), 0, false);
         CompletableFuture<Long> here = node.watches().here(node.client());
         node.watches()
-                .openHere(request, new Watcher(() -> true, false), null, here)
+                .openHere(request, new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)), null, here)
                 .thenAccept(watch -> read(node, watch, isDelivered));
     }
 

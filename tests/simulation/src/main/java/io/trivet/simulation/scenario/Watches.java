@@ -3,6 +3,7 @@ package io.trivet.simulation.scenario;
 import static io.trivet.simulation.scenario.Requests.bytes;
 import static io.trivet.simulation.scenario.Requests.text;
 
+import io.trivet.server.flow.Quota;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -89,7 +90,11 @@ public final class Watches implements Scenario {
                             "watch of \"" + prefix + "\" behind " + last,
                             at,
                             to -> to.watches()
-                                    .open(request, new Watcher(() -> true, false), TIMEOUT, to.client())
+                                    .open(
+                                            request,
+                                            new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
+                                            TIMEOUT,
+                                            to.client())
                                     .thenCompose(watch -> new Connection(to, watch, connection).closed))
                     .whenComplete((done, failure) -> {
                         if (connection == connections) {

@@ -1,0 +1,53 @@
+package io.trivet.server.cli;
+
+import io.trivet.server.Heap;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.management.NotificationEmitter;
+
+/** Measures what the garbage collector leaves of this JVM's heap, on the JVM's notification thread. */
+final class JvmHeap implements Heap {
+    /** The launcher's old generation is 87 % of the heap. With more than that in use, every collection is a full one. */
+    private static final int NEARLY_FULL_PERCENT = 85;
+
+    private static final Executor AFTER_A_WHILE = CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS);
+
+    private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .toList();
+
+    private final AtomicBoolean isCollectionDue = new AtomicBoolean();
+
+    @Override
+    public void measure(Listener listener) {
+        List<String> names = pools.stream().map(MemoryPoolMXBean::getName).toList();
+        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            if (List.of(collector.getMemoryPoolNames()).containsAll(names)
+                    && collector instanceof NotificationEmitter whole) {
+                whole.addNotificationListener((collection, none) -> collected(listener), null, null);
+            }
+        }
+    }
+
+    private void collected(Listener listener) {
+        long used = pools.stream()
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
+        boolean isNearlyFull = used > Runtime.getRuntime().maxMemory() / 100 * NEARLY_FULL_PERCENT;
+        listener.collected(isNearlyFull);
+        if (isNearlyFull && isCollectionDue.compareAndSet(false, true)) {
+            AFTER_A_WHILE.execute(
+                    () -> { // a node that refuses its clients may not collect by itself for long
+                        isCollectionDue.set(false);
+                        System.gc();
+                    });
+        }
+    }
+}
