@@ -234,10 +234,10 @@ public final class Transfers {
          * needed once half of them are taken. A request that only waits for its response to be read steps aside first.
          */
         boolean isInTheWay() {
-            boolean holdsUpRequests = request != null && request.holdsUpOthers();
-            return isUpload
-                    ? holdsUpRequests || memory.buffers.used() > memory.buffers.limit() / 2
-                    : responses.holdsUpOthers() || (holdsUpRequests && !request.tryStepAside());
+            if (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers()) {
+                return true;
+            }
+            return request != null && request.holdsUpOthers() && (isUpload || !request.tryStepAside());
         }
 
         private void giveUp(Reason reason) {
