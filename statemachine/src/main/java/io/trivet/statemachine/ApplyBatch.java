@@ -7,6 +7,7 @@ import io.trivet.statemachine.checkpoint.Rebase;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
@@ -41,7 +42,6 @@ import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
 import java.lang.ref.WeakReference;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,8 +71,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final Locking locking;
     private final Tokens tokens;
     private final Runnable progress;
-    private final Map<ByteBuffer, Row> changed = new HashMap<>();
-    private final Map<ByteBuffer, Row> lookedUp = new HashMap<>();
+    private final Map<KeyBytes, Row> changed = new HashMap<>();
+    private final Map<KeyBytes, Row> lookedUp = new HashMap<>();
 
     /**
      * The long values that outcomes hold. Hundreds of commands in one entry may return the same value, so they share
@@ -224,7 +224,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         lookedUp.clear();
         List<byte @Nullable []> rows = latest.get(keys);
         for (int i = 0; i < rows.size(); i++) {
-            lookedUp.put(ByteBuffer.wrap(keys.get(i)), new Row(keys.get(i), rows.get(i)));
+            lookedUp.put(new KeyBytes(keys.get(i)), new Row(keys.get(i), rows.get(i)));
         }
     }
 
@@ -425,13 +425,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         if (level >= Level.LOCK_INDEX) {
             LockIndex.replaced(batch, key, previous, row);
         }
-        changed.put(ByteBuffer.wrap(key), new Row(key, row));
+        changed.put(new KeyBytes(key), new Row(key, row));
     }
 
     /** A key's row including pending changes, whether or not it was prefetched. */
     @Override
     public byte @Nullable [] currentRow(byte[] key) {
-        ByteBuffer wrapped = ByteBuffer.wrap(key);
+        KeyBytes wrapped = new KeyBytes(key);
         Row row = changed.get(wrapped);
         row = row != null ? row : lookedUp.get(wrapped);
         return row != null ? row.bytes() : latest.get(key);

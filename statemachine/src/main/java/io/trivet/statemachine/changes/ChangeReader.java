@@ -1,5 +1,6 @@
 package io.trivet.statemachine.changes;
 
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.Database.View;
@@ -136,10 +137,10 @@ public final class ChangeReader {
     /** The row that each change wrote, taken from the key's next change; null if that was not read. */
     private List<byte @Nullable []> nextRows() {
         List<byte @Nullable []> rows = new ArrayList<>(Collections.nCopies(found.size(), null));
-        Map<ByteBuffer, Change> later = new HashMap<>();
+        Map<KeyBytes, Change> later = new HashMap<>();
         for (int i = found.size() - 1; i >= 0; i--) {
             Change change = found.get(i).change();
-            Change next = later.put(ByteBuffer.wrap(change.key()), change);
+            Change next = later.put(new KeyBytes(change.key()), change);
             rows.set(i, next == null ? null : next.previous());
         }
         return rows;
