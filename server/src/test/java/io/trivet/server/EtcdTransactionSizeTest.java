@@ -96,6 +96,27 @@ class EtcdTransactionSizeTest {
         }
     }
 
+    /** A hash set would compare each key with all others. */
+    @Test
+    @Tag("release:limits")
+    void when_allKeysHaveTheSameHash_then_bothApisTakeTheTransaction(@TempDir Path folder) throws Exception {
+        List<String> keys = IntStream.range(1 << 17, (1 << 17) + 100_000)
+                .mapToObj(Integer::toBinaryString)
+                .toList();
+        TxnRequest.Builder puts = TxnRequest.newBuilder();
+        keys.forEach(key -> puts.addSuccessBuilder()
+                .setRequestPut(RawGrpc.putOf(key.replace("0", "Aa").replace("1", "BB"), "")));
+        List<String> json = keys.stream() // a ByteBuffer's hash begins at its end
+                .map(key -> key.replace("0", "aA").replace("1", "BB"))
+                .map(key -> "{\"op\":\"put\",\"key\":\"" + key + "\",\"value\":\"\"}")
+                .toList();
+        try (TestNode node = TestNode.settled(folder, "limits.max_operations=100000");
+                RawGrpc client = new RawGrpc(node.port())) {
+            assertEquals(100_000, results(client, puts.build()));
+            assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":" + json + "}"));
+        }
+    }
+
     @Test
     void when_onlyOneTransactionFitsTheHeap_then_severalTakeTurns(@TempDir Path folder) throws Exception {
         try (TestNode node = TestNode.withHeapShare(folder, 64 << 20);

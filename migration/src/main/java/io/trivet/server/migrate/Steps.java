@@ -36,7 +36,9 @@ final class Steps {
 
     /** An upper bound for a record's size in a step, on the wire and in the log. */
     static int bytes(KeyValue record) {
-        return 64 + record.getKey().size() + record.getValue().size();
+        return MigrationCalls.RECORD_BYTES
+                + record.getKey().size()
+                + record.getValue().size();
     }
 
     /** How many steps the cluster has applied for this command. */

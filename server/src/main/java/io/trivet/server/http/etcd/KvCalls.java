@@ -1,7 +1,5 @@
 package io.trivet.server.http.etcd;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.trivet.etcd.CompactionRequest;
 import io.trivet.etcd.DeleteRangeRequest;
@@ -22,6 +20,7 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.message.AuditSubject;
+import io.trivet.server.http.message.PartLimit;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.response.PartMemory;
 import io.trivet.server.service.KvRead;
@@ -81,7 +80,10 @@ final class KvCalls {
         methods.add(kv.write("Put", "put"), PutRequest.getDefaultInstance(), this::put);
         methods.add(kv.write("DeleteRange", "deleterange"), DeleteRangeRequest.getDefaultInstance(), this::delete);
         methods.add(
-                kv.withMaxBytes(limits.maxTransactionBytes()).write("Txn", "txn"),
+                kv.withMaxBytes(limits.maxTransactionBytes())
+                        .withParts(PartLimit.ofEtcdTransaction(
+                                limits, access.memory().budget()))
+                        .write("Txn", "txn"),
                 TxnRequest.getDefaultInstance(),
                 this::transact);
         methods.add(
@@ -147,26 +149,13 @@ final class KvCalls {
     }
 
     private CompletableFuture<TxnResponse> transact(Request request, TxnRequest message) {
-        Command.Transaction transaction =
-                new Transactions(request).transaction(message, access.memory().budget());
+        Command.Transaction transaction = new Transactions(request).transaction(message);
         if (!transaction.isWrite()) {
             request.setOnlyReads();
-        }
-        if (!request.tryReserve(transaction)) {
-            ByteString encoded = message.toByteString();
-            return request.reserve(transaction).thenCompose(reserved -> transact(request, decode(encoded)));
         }
         Consistency consistency = LeaderNeed.isSerializable(message) ? Consistency.STALE : Consistency.LINEARIZABLE;
         return writes.transact(request, transaction, consistency)
                 .thenApply(done -> TransactionResponse.of(done, headers.at(done.revision())));
-    }
-
-    private static TxnRequest decode(ByteString encoded) {
-        try {
-            return TxnRequest.parseFrom(encoded);
-        } catch (InvalidProtocolBufferException e) {
-            throw EtcdErrors.TOO_LARGE.exception(); // only JSON can be nested too deeply for this
-        }
     }
 
     private CompletableFuture<Message> compact(Request request, CompactionRequest message) {

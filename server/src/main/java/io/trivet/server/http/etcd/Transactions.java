@@ -6,7 +6,6 @@ import io.trivet.etcd.PutRequest;
 import io.trivet.etcd.RangeRequest;
 import io.trivet.etcd.RequestOp;
 import io.trivet.etcd.TxnRequest;
-import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.StatusException;
 import io.trivet.server.http.message.Request;
@@ -28,21 +27,14 @@ import java.util.Set;
 final class Transactions {
     private final Request request;
 
-    /** How many more comparisons and operations there may be, over all nesting levels. */
-    private long partsLeft;
-
     Transactions(Request request) {
         this.request = request;
     }
 
-    /**
-     * @param memory limits all nesting levels together, though never to less than the three full lists of one level
-     * @throws StatusException when the transaction is not valid
-     */
-    Command.Transaction transaction(TxnRequest message, MemoryBudget memory) {
-        partsLeft = Math.max(memory.maxTransactionParts(), 3L * request.limits().maxOperations());
+    /** @throws StatusException when the transaction is not valid */
+    Command.Transaction transaction(TxnRequest message) {
         Command.Transaction whole = translated(message, request.limits().maxOperations());
-        WrittenKeys.requireDistinct(message);
+        WrittenKeys.requireDistinct(whole);
         return whole;
     }
 
@@ -53,11 +45,8 @@ final class Transactions {
     private Command.Transaction translated(TxnRequest message, int allowed) {
         int left = allowed
                 - Math.max(message.getCompareCount(), Math.max(message.getSuccessCount(), message.getFailureCount()));
-        partsLeft -= message.getCompareCount() + message.getSuccessCount() + message.getFailureCount();
         if (left < 0) {
             throw EtcdErrors.TOO_MANY_OPERATIONS.exception();
-        } else if (partsLeft < 0) {
-            throw EtcdErrors.TOO_LARGE.exception();
         }
         List<Comparison> compare = new ArrayList<>(message.getCompareCount());
         message.getCompareList().forEach(one -> compare.add(comparison(one)));

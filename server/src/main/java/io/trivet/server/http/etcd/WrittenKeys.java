@@ -3,15 +3,15 @@ package io.trivet.server.http.etcd;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import com.google.protobuf.ByteString;
-import io.trivet.etcd.DeleteRangeRequest;
-import io.trivet.etcd.RequestOp;
-import io.trivet.etcd.TxnRequest;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.StatusException;
-import java.util.HashSet;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.KeyBytes;
+import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.Operation;
 import java.util.List;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * The keys that a list of operations puts and deletes. etcd refuses a transaction in which a key's final state would
@@ -19,65 +19,80 @@ import java.util.Set;
  * nested transaction runs, so they may have the same keys.
  */
 final class WrittenKeys {
-    private final Set<ByteString> put = new HashSet<>();
-    private final RangeSet<Key> deleted = TreeRangeSet.create();
+    private NavigableSet<KeyBytes> put = new TreeSet<>();
+    private RangeSet<KeyBytes> deleted = TreeRangeSet.create();
 
-    private record Key(ByteString bytes) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            return ByteString.unsignedLexicographicalComparator().compare(bytes, other.bytes);
-        }
-    }
-
-    private WrittenKeys(List<RequestOp> operations) {
-        for (RequestOp operation : operations) {
-            if (operation.hasRequestDeleteRange()) {
-                add(operation.getRequestDeleteRange());
+    private WrittenKeys(List<Operation> operations) {
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Delete delete) {
+                deleted.add(Range.singleton(new KeyBytes(delete.key())));
+            } else if (operation instanceof Operation.DeleteRange delete) {
+                addDeleted(delete.range());
             }
         }
-        for (RequestOp operation : operations) {
-            if (operation.hasRequestTxn()) {
-                addNested(operation.getRequestTxn());
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Nested nested) {
+                addNested(nested.transaction());
             }
         }
-        for (RequestOp operation : operations) {
-            if (operation.hasRequestPut()) {
-                add(operation.getRequestPut().getKey());
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Put one) {
+                KeyBytes key = new KeyBytes(one.key());
+                require(put.add(key) && !deleted.contains(key));
             }
         }
     }
 
     /** @throws StatusException when a key is written twice */
-    static void requireDistinct(TxnRequest transaction) {
-        new WrittenKeys(transaction.getSuccessList());
-        new WrittenKeys(transaction.getFailureList());
+    static void requireDistinct(Command.Transaction transaction) {
+        new WrittenKeys(transaction.then());
+        new WrittenKeys(transaction.otherwise());
     }
 
-    private void addNested(TxnRequest transaction) {
-        WrittenKeys then = new WrittenKeys(transaction.getSuccessList());
-        WrittenKeys otherwise = new WrittenKeys(transaction.getFailureList());
-        then.put.forEach(this::add);
-        otherwise.put.stream().filter(key -> !then.put.contains(key)).forEach(this::add);
-        deleted.addAll(then.deleted);
-        deleted.addAll(otherwise.deleted);
-    }
-
-    /**
-     * As in etcd, a zero byte does not mean an open end here, so a deletion of all keys from a start key on conflicts
-     * with no put.
-     */
-    private void add(DeleteRangeRequest delete) {
-        Key start = new Key(delete.getKey());
-        Key end = new Key(delete.getRangeEnd());
-        if (delete.getRangeEnd().isEmpty()) {
-            deleted.add(Range.singleton(start));
-        } else if (start.compareTo(end) < 0) {
-            deleted.add(Range.closedOpen(start, end));
+    /** As in etcd, a deletion of all keys from a start key on conflicts with no put. */
+    private void addDeleted(KeyRange range) {
+        byte[] end = range.end();
+        if (end != null && !range.isEmpty()) {
+            deleted.add(Range.closedOpen(new KeyBytes(range.start()), new KeyBytes(end)));
         }
     }
 
-    private void add(ByteString key) {
-        if (!put.add(key) || deleted.contains(new Key(key))) {
+    /** Only ever iterates over the smaller of two sets. Otherwise each level would repeat the work of those within it. */
+    private void addNested(Command.Transaction transaction) {
+        WrittenKeys nested = new WrittenKeys(transaction.then());
+        nested.merge(new WrittenKeys(transaction.otherwise()));
+        require(
+                nested.put.size() < deleted.asRanges().size()
+                        ? nested.put.stream().noneMatch(deleted::contains)
+                        : deleted.asRanges().stream().noneMatch(nested::putsWithin));
+        int puts = put.size() + nested.put.size();
+        merge(nested);
+        require(put.size() == puts);
+    }
+
+    private boolean putsWithin(Range<KeyBytes> range) {
+        KeyBytes first = put.ceiling(range.lowerEndpoint());
+        return first != null && range.contains(first);
+    }
+
+    /** Adds the keys of another list, which must not be used afterwards. */
+    private void merge(WrittenKeys other) {
+        if (put.size() < other.put.size()) {
+            other.put.addAll(put);
+            put = other.put;
+        } else {
+            put.addAll(other.put);
+        }
+        if (deleted.asRanges().size() < other.deleted.asRanges().size()) {
+            other.deleted.addAll(deleted);
+            deleted = other.deleted;
+        } else {
+            deleted.addAll(other.deleted);
+        }
+    }
+
+    private static void require(boolean isDistinct) {
+        if (!isDistinct) {
             throw EtcdErrors.DUPLICATE_KEY.exception();
         }
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,14 +34,13 @@ import org.jspecify.annotations.Nullable;
  * A JSON object in a body, with its path in that body, which every error message names. Every accessor may throw a 400.
  */
 public final class JsonObject {
-    /** Keeps the tree small where only a few texts are expected, as in a body of {@code /set}, which may have megabytes. */
-    private static final long MAX_TOKENS_OF_TEXTS = 10_000;
+    /** Bounds a tree, whose nodes may be 50 times as large as their text. No valid object comes near it. */
+    static final int MAX_TOKENS = 10_000;
 
     /** Jackson keeps thousands of names between bodies, and copies them all for each new one. */
     private static final int MAX_NAME_BYTES = 100;
 
-    private static final JsonMapper ANY = mapper(Long.MAX_VALUE);
-    private static final JsonMapper TEXTS = mapper(MAX_TOKENS_OF_TEXTS);
+    private static final JsonMapper TREES = mapper(MAX_TOKENS);
 
     private static final int MAX_NAME_SHOWN = 20;
     private static final int MAX_MESSAGE_SHOWN = 200;
@@ -48,6 +48,12 @@ public final class JsonObject {
     /** The fields that hold bytes, keyed by the name of their base64 form. */
     private static final Map<String, String> BY_BASE64_NAME = Stream.of("key", "value", "prefix", "start", "end")
             .collect(Collectors.toUnmodifiableMap(name -> name + "_base64", name -> name));
+
+    /** Reads an object from its first token to its last. */
+    @FunctionalInterface
+    interface Reader<T> {
+        T read(JsonParser json) throws IOException;
+    }
 
     private final String path;
     private final JsonNode fields;
@@ -65,6 +71,7 @@ public final class JsonObject {
     public static JsonMapper mapper(long maxTokens) {
         return new JsonMapper(JsonFactory.builder()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES) // a body may have a million names
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(Integer.MAX_VALUE)
                         .maxNameLength(MAX_NAME_BYTES)
@@ -77,37 +84,47 @@ public final class JsonObject {
     }
 
     public static JsonObject parse(byte[] body) {
-        return parse(body, ANY, "");
+        return parse(body, "");
     }
 
     /** Reads an object with no other fields than these texts. Each error message shows that object. */
     public static JsonObject parseTexts(byte[] body, String... names) {
-        JsonObject json = parse(body, TEXTS, "; expected {\"" + String.join("\":\"…\",\"", names) + "\":\"…\"}");
+        JsonObject json = parse(body, "; expected {\"" + String.join("\":\"…\",\"", names) + "\":\"…\"}");
         for (Map.Entry<String, JsonNode> field : json.fields.properties()) {
             if (!Arrays.asList(names).contains(field.getKey())) {
-                throw json.wrong(ErrorResponses.excerpt(field.getKey(), MAX_NAME_SHOWN), "is not known here");
+                throw json.wrong(shown(field.getKey()), "is not known here");
             }
         }
         return json;
     }
 
-    private static JsonObject parse(byte[] body, JsonMapper mapper, String expected) {
+    private static JsonObject parse(byte[] body, String expected) {
+        return read(body, TREES, expected, json -> new JsonObject("", json.readValueAsTree(), expected));
+    }
+
+    /** Wraps an item of a list that is read as a stream. */
+    static JsonObject item(String list, int index, JsonNode fields) {
+        return new JsonObject(list + "[" + index + "]", fields, "");
+    }
+
+    /** Reads the one object of a body, and reports what is not JSON as a 400. */
+    static <T> T read(byte[] body, JsonMapper mapper, String expected, Reader<T> reader) {
         try (JsonParser json = mapper.createParser(new ByteArrayInputStream(body))) {
             if (json.getInputSource() instanceof InputStreamReader utf16) { // it would replace half a surrogate pair
                 Charset.forName(utf16.getEncoding()).newDecoder().decode(ByteBuffer.wrap(body));
             }
             json.enable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION); // of a stream, that is only its class
-            return new JsonObject("", tree(json, expected), expected);
+            return readOne(json, expected, reader);
         } catch (IOException e) {
             throw malformed("the body is not valid Unicode; send it in UTF-8" + expected);
         }
     }
 
-    private static JsonNode tree(JsonParser json, String expected) throws IOException {
+    private static <T> T readOne(JsonParser json, String expected, Reader<T> reader) throws IOException {
         String mistake;
         try {
-            JsonNode value = json.readValueAsTree();
-            if (value != null && value.isObject() && json.nextToken() == null) {
+            T value = json.nextToken() == JsonToken.START_OBJECT ? reader.read(json) : null;
+            if (value != null && json.nextToken() == null) {
                 return value;
             }
             mistake = "the body must be one JSON object";
@@ -119,7 +136,11 @@ public final class JsonObject {
         throw malformed(mistake + expected);
     }
 
-    private static ProblemException malformed(String detail) {
+    static String shown(String name) {
+        return ErrorResponses.excerpt(name, MAX_NAME_SHOWN);
+    }
+
+    static ProblemException malformed(String detail) {
         return ErrorResponses.badRequest("invalid_json", detail);
     }
 
@@ -139,9 +160,7 @@ public final class JsonObject {
                         .map(plain -> plain + "_base64")
                         .filter(BY_BASE64_NAME::containsKey)
                         .forEach(known::add);
-                throw wrong(
-                        ErrorResponses.excerpt(name, MAX_NAME_SHOWN),
-                        "is not known here; known are " + String.join(", ", known));
+                throw wrong(shown(name), "is not known here; known are " + String.join(", ", known));
             }
         }
     }

@@ -13,7 +13,6 @@ import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.server.text.Durations;
-import io.trivet.statemachine.command.Command;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.AttachmentKey;
@@ -319,25 +318,23 @@ public final class Request {
                 () -> Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes)));
     }
 
-    /** See {@link io.trivet.server.flow.RequestMemory#tryReserveTransaction}. */
-    public boolean tryReserve(Command.Transaction transaction) {
-        return Flow.memory(exchange).tryReserveTransaction(transaction.parts());
-    }
-
     /**
-     * Waits until {@link #tryReserve} succeeds, or fails with 503. The caller must drop the transaction meanwhile, and
-     * decode it again.
+     * Reserves the memory for a transaction with this number of {@linkplain PartLimit parts}, and then runs the work
+     * that decodes it. Fails with 503 if there is none in time.
      */
-    public CompletableFuture<Void> reserve(Command.Transaction transaction) {
-        long parts = transaction.parts();
+    public <T> CompletableFuture<T> withParts(long parts, Supplier<CompletableFuture<T>> work) {
+        if (Flow.memory(exchange).tryReserveTransaction(parts)) {
+            return work.get();
+        }
         return TimedRequest.timed(
                         executor(),
                         TimedRequest.Wait.MEMORY,
                         () -> Flow.memory(exchange).reserveTransaction(parts))
-                .thenAccept(isGranted -> {
+                .thenCompose(isGranted -> {
                     if (!isGranted) {
                         throw ErrorResponses.overloaded("too many large transactions are under way on this node");
                     }
+                    return work.get();
                 });
     }
 

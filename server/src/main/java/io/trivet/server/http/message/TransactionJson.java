@@ -5,6 +5,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Comparison.Field;
 import io.trivet.statemachine.command.Comparison.Relation;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
@@ -13,7 +14,6 @@ import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,41 +61,38 @@ public final class TransactionJson {
     }
 
     /** @throws ProblemException 400 with the place of the first mistake, or 413 for a value that is too long */
-    public static Command.Transaction parse(Request request) {
-        JsonObject body = JsonObject.parse(request.body());
-        body.requireOnly(Set.of("compare", "then", "else"));
-        List<JsonObject> then = body.objects("then");
-        List<JsonObject> otherwise = body.objects("else");
-        List<JsonObject> compare = body.objects("compare");
-        int max = request.limits().maxOperations();
-        if (compare.size() + then.size() + otherwise.size() > max) {
-            throw ErrorResponses.badRequest(
-                    "too_many_operations", "a transaction has at most " + max + " comparisons and operations");
-        }
+    public static Command.Transaction parse(Request request, TransactionLists lists) {
         TransactionJson parser = new TransactionJson(request);
-        return new Command.Transaction(
-                parser.comparisons(compare), parser.operations(then), parser.operations(otherwise));
+        List<Comparison> compare = new ArrayList<>();
+        List<Operation> then = new ArrayList<>();
+        List<Operation> otherwise = new ArrayList<>();
+        lists.forEach((list, json) -> {
+            switch (list) {
+                case TransactionLists.COMPARE -> parser.addComparisons(json, compare);
+                case TransactionLists.THEN -> then.add(parser.operation(json));
+                default -> otherwise.add(parser.operation(json));
+            }
+        });
+        requireDistinct(then);
+        requireDistinct(otherwise);
+        return new Command.Transaction(compare, then, otherwise);
     }
 
-    private List<Comparison> comparisons(List<JsonObject> list) {
-        List<Comparison> all = new ArrayList<>();
-        for (JsonObject json : list) {
-            json.requireOnly(COMPARISON);
-            byte[] key = request.checkedKey(json.requiredBytes("key"));
-            int before = all.size();
-            if (json.has("exists")) {
-                all.add(new Comparison.Exists(key, json.flag("exists")));
-            }
-            byte[] value = json.bytes("value");
-            if (value != null) {
-                all.add(new Comparison.ValueIs(key, value));
-            }
-            FIELDS.forEach((name, field) -> all.addAll(numbers(json, key, name, field)));
-            if (all.size() == before) {
-                throw json.wrong("", "compares nothing; give exists, value, mod_revision, create_revision or version");
-            }
+    private void addComparisons(JsonObject json, List<Comparison> all) {
+        json.requireOnly(COMPARISON);
+        byte[] key = request.checkedKey(json.requiredBytes("key"));
+        int before = all.size();
+        if (json.has("exists")) {
+            all.add(new Comparison.Exists(key, json.flag("exists")));
         }
-        return all;
+        byte[] value = json.bytes("value");
+        if (value != null) {
+            all.add(new Comparison.ValueIs(key, value));
+        }
+        FIELDS.forEach((name, field) -> all.addAll(numbers(json, key, name, field)));
+        if (all.size() == before) {
+            throw json.wrong("", "compares nothing; give exists, value, mod_revision, create_revision or version");
+        }
     }
 
     private static List<Comparison> numbers(JsonObject json, byte[] key, String name, Field field) {
@@ -119,22 +116,18 @@ public final class TransactionJson {
         return List.copyOf(all);
     }
 
-    private List<Operation> operations(List<JsonObject> list) {
-        List<Operation> all = new ArrayList<>();
-        Set<ByteBuffer> keys = new HashSet<>();
-        Set<ByteBuffer> prefixes = new HashSet<>();
-        for (JsonObject json : list) {
-            Operation operation = operation(json);
+    private static void requireDistinct(List<Operation> operations) {
+        Set<KeyBytes> keys = new HashSet<>();
+        Set<KeyBytes> prefixes = new HashSet<>();
+        for (Operation operation : operations) {
             // Two appends to the same prefix would create the same key.
             boolean isNew = operation instanceof Operation.Put put
-                    ? keys.add(ByteBuffer.wrap(put.key()))
-                    : !(operation instanceof Operation.Append append) || prefixes.add(ByteBuffer.wrap(append.prefix()));
+                    ? keys.add(new KeyBytes(put.key()))
+                    : !(operation instanceof Operation.Append append) || prefixes.add(new KeyBytes(append.prefix()));
             if (!isNew) {
                 throw ErrorResponses.badRequest("duplicate_key", "a key is put twice in the same list of operations");
             }
-            all.add(operation);
         }
-        return all;
     }
 
     private Operation operation(JsonObject json) {

@@ -21,6 +21,7 @@ import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.ErrorResponses;
+import io.trivet.server.http.message.PartLimit;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.StoreAccess;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
 public final class MigrationCalls {
     /** The maximum size of the records in a step, unless one value is longer. */
     public static final int MAX_STEP_BYTES = 8 << 20;
+
+    /** What a record counts toward {@link #MAX_STEP_BYTES} in addition to its key and value. */
+    public static final int RECORD_BYTES = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationCalls.class);
     private static final int REST = 64 << 10;
@@ -83,7 +87,8 @@ public final class MigrationCalls {
                         readers,
                         () -> access.view(this::status)));
         int stepBytes = Math.max(MAX_STEP_BYTES, limits.maxValueBytes()) + REST;
-        methods.add(migration.withMaxBytes(stepBytes).write("Step"), MigrationRequest.getDefaultInstance(), this::step);
+        EtcdService steps = migration.withMaxBytes(stepBytes).withParts(PartLimit.of(MAX_STEP_BYTES / RECORD_BYTES));
+        methods.add(steps.write("Step"), MigrationRequest.getDefaultInstance(), this::step);
     }
 
     private MigrationStatus status(StoreView view) {

@@ -6,10 +6,12 @@ import io.trivet.server.http.message.EntityTags;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Lifetimes;
+import io.trivet.server.http.message.PartLimit;
 import io.trivet.server.http.message.PercentEncoding;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.TransactionJson;
+import io.trivet.server.http.message.TransactionLists;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
@@ -42,12 +44,15 @@ public final class TransactionHandler {
     }
 
     public CompletableFuture<Response> transact(Request request) {
-        Command.Transaction transaction = TransactionJson.parse(request);
+        PartLimit limit =
+                PartLimit.ofTransaction(request.limits(), access.memory().budget());
+        TransactionLists lists = new TransactionLists(request.body(), limit);
+        return request.withParts(lists.parts(), () -> transact(request, TransactionJson.parse(request, lists)));
+    }
+
+    private CompletableFuture<Response> transact(Request request, Command.Transaction transaction) {
         if (!transaction.isWrite()) {
             request.setOnlyReads();
-        }
-        if (!request.tryReserve(transaction)) {
-            return request.reserve(transaction).thenCompose(reserved -> transact(request));
         }
         List<Operation> both = new ArrayList<>(transaction.then());
         both.addAll(transaction.otherwise());

@@ -1,6 +1,7 @@
 package io.trivet.server.http.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -321,7 +322,7 @@ class LongRangeTest {
     }
 
     private static RangeResponse decode(byte[] body) {
-        return GrpcMessages.decode(body, RangeResponse.getDefaultInstance(), null, body.length);
+        return assertDoesNotThrow(() -> RangeResponse.parseFrom(GrpcMessages.unframe(body, null, body.length)));
     }
 
     private Command put(int number) {

@@ -1,11 +1,13 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Json;
+import io.trivet.server.http.message.PartLimit;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.response.ResponseLimits;
@@ -42,8 +44,10 @@ public final class EtcdMethods {
      * @param rule what a token must allow
      * @param isWrite whether it may change data
      * @param maxBytes the maximum size of a client's message
+     * @param parts the limit for the lists in that message
      */
-    public record Signature(String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes) {}
+    public record Signature(
+            String name, List<String> gateway, Rule rule, boolean isWrite, int maxBytes, PartLimit parts) {}
 
     private final ResponseLimits streams;
     private final long maxJsonBytes;
@@ -91,9 +95,10 @@ public final class EtcdMethods {
     public <Q extends Message> void add(
             Signature signature, Q prototype, Call<Q, Response> overGrpc, Call<Q, Response> inJson) {
         addGateway(signature, request -> {
-            Q message = GatewayJson.message(request.body(), prototype);
-            requireLeader(request, message);
-            return inJson.respond(request, message);
+            long parts = GatewayJson.count(request.body(), prototype.getDescriptorForType(), signature.parts());
+            return request.withParts(
+                    parts,
+                    () -> respond(inJson, request, GatewayJson.message(request.body(), prototype, signature.parts())));
         });
         addGrpc(signature, prototype, overGrpc);
     }
@@ -102,10 +107,18 @@ public final class EtcdMethods {
     public <Q extends Message> void addGrpc(Signature signature, Q prototype, Call<Q, Response> overGrpc) {
         int maxBytes = signature.maxBytes();
         addGrpc(signature, maxBytes + GrpcMessages.HEADER_BYTES, request -> {
-            Q message = GrpcMessages.decode(request.body(), prototype, request.header("grpc-encoding"), maxBytes);
-            requireLeader(request, message);
-            return overGrpc.respond(request.withTimeout(GrpcTimeout.of(request)), message);
+            ByteString encoded = GrpcMessages.unframe(request.body(), request.header("grpc-encoding"), maxBytes);
+            long parts = ProtobufParts.count(encoded, prototype.getDescriptorForType(), signature.parts());
+            Request timed = request.withTimeout(GrpcTimeout.of(request));
+            return request.withParts(
+                    parts, () -> respond(overGrpc, timed, GrpcMessages.decode(encoded, prototype, true)));
         });
+    }
+
+    private <Q extends Message> CompletableFuture<Response> respond(
+            Call<Q, Response> call, Request request, Q message) {
+        requireLeader(request, message);
+        return call.respond(request, message);
     }
 
     /** A call that needs a leader anyway may wait for an election, unless this node is partitioned from the others. */

@@ -1,14 +1,16 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.message.JsonObject;
+import io.trivet.server.http.message.PartLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,49 +19,52 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages as JSON, in the form that etcd's gateway reads and writes: bytes in base64, and long numbers as text. Stateless. */
 public final class GatewayJson {
-    private static final ObjectReader READER = JsonObject.mapper(Long.MAX_VALUE).readerFor(JsonNode.class);
-    private static final JsonFormat.Parser PARSER = JsonFormat.parser();
+    private static final JsonMapper MAPPER = JsonObject.mapper(Long.MAX_VALUE);
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-    private GatewayJson() {}
-
-    /** Reads the message of a body; an empty body is a message without fields. */
-    static <M extends Message> M message(byte[] body, M prototype) {
-        List<M> all = messages(body, prototype);
-        if (all.size() > 1) {
-            throw malformed("there is more than one message");
-        }
-        return all.isEmpty() ? prototype : all.get(0);
+    @FunctionalInterface
+    private interface Reader<T> {
+        T read(GatewayParser message) throws IOException;
     }
 
-    /** Reads a sequence of messages. */
+    private GatewayJson() {}
+
+    /** Counts the parts of a body's message, without decoding it. Stops at the limit. */
+    static long count(byte[] body, Descriptor type, PartLimit limit) {
+        return read(body, 1, limit, message -> message.count(type)).stream()
+                .findAny()
+                .orElse(0L);
+    }
+
+    /** Reads the message of a body; an empty body is a message without fields. */
+    static <M extends Message> M message(byte[] body, M prototype, PartLimit limit) {
+        List<M> one = read(body, 1, limit, message -> message.read(prototype));
+        return one.isEmpty() ? prototype : one.getFirst();
+    }
+
+    /** Reads the messages of a stream. */
     static <M extends Message> List<M> messages(byte[] body, M prototype) {
-        List<M> all = new ArrayList<>();
-        try (MappingIterator<JsonNode> values = READER.readValues(body)) {
-            while (values.hasNextValue()) {
-                Message.Builder message = prototype.newBuilderForType();
-                JsonNode json = values.nextValue();
-                GatewayFields.prepare(json, prototype.getDescriptorForType());
-                PARSER.merge(json.toString(), message);
-                @SuppressWarnings("unchecked")
-                M whole = (M) message.build();
-                all.add(whole);
+        return read(body, Integer.MAX_VALUE, PartLimit.FEW, message -> message.read(prototype));
+    }
+
+    /** Reads a sequence of messages, or a list of them: PHP encodes a request without fields as an empty list. */
+    private static <T> List<T> read(byte[] body, int maxMessages, PartLimit limit, Reader<T> reader) {
+        List<T> all = new ArrayList<>();
+        try (JsonParser json = MAPPER.createParser(body)) {
+            JsonToken token = json.nextToken() == JsonToken.START_ARRAY ? json.nextToken() : json.currentToken();
+            for (; token != null && token != JsonToken.END_ARRAY; token = json.nextToken()) {
+                if (all.size() == maxMessages) {
+                    throw malformed("there is more than one message");
+                }
+                all.add(reader.read(new GatewayParser(json, limit)));
             }
             return all;
         } catch (JsonProcessingException e) {
             throw malformed(e.getOriginalMessage());
-        } catch (InvalidProtocolBufferException e) {
-            // The base64 decoder throws exactly this class; a malformed number throws a subclass.
-            boolean isOfBase64 = e.getCause() != null && e.getCause().getClass() == IllegalArgumentException.class;
-            throw isOfBase64 ? notBase64() : malformed(e.getMessage());
         } catch (IOException e) {
             throw malformed(String.valueOf(e.getMessage()));
         }
-    }
-
-    static StatusException notBase64() {
-        return malformed("keys and values are written in base64");
     }
 
     static StatusException malformed(@Nullable String why) {

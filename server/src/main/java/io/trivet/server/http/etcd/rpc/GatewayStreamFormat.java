@@ -11,7 +11,7 @@ import io.undertow.util.StatusCodes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Messages as etcd's gateway writes them: each is a line of JSON, and over HTTP/1.1 one chunk, as clients parse chunk
@@ -45,10 +45,10 @@ final class GatewayStreamFormat<Q extends Message> implements StreamFormat<Q> {
     }
 
     @Override
-    public List<Q> decode(ByteBuffer received) {
+    public void decode(ByteBuffer received, Consumer<Q> whole) {
         byte[] body = new byte[received.remaining()];
         received.get(body);
-        return GatewayJson.messages(body, prototype);
+        GatewayJson.messages(body, prototype).forEach(whole);
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -12,6 +14,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -86,53 +89,86 @@ public final class GrpcMessages {
     }
 
     /**
-     * Reads the single message of a body.
+     * Returns the single message of a body, decompressed but not decoded.
      *
-     * @param body must not change afterwards, as the message shares its bytes
+     * @param body must not change afterwards, as the result shares its bytes
      * @param encoding the value of {@code grpc-encoding}; null without that header
      * @param maxBytes the maximum size after decompression
      */
-    public static <M extends Message> M decode(byte[] body, M prototype, @Nullable String encoding, long maxBytes) {
+    public static ByteString unframe(byte[] body, @Nullable String encoding, long maxBytes) {
         if (body.length < HEADER_BYTES || ByteBuffer.wrap(body).getInt(1) != body.length - HEADER_BYTES) {
             throw new GrpcStatus(Code.INTERNAL, "the body is not one whole message of gRPC").exception();
         }
-        return decode(body[0] != 0, ByteBuffer.wrap(body).position(HEADER_BYTES), prototype, encoding, maxBytes);
+        return plain(body[0] != 0, body, HEADER_BYTES, encoding, maxBytes);
     }
 
-    /** Reads a message without its header. It shares the buffer's bytes, which must not change afterwards. */
-    public static <M extends Message> M decode(
-            boolean isCompressed, ByteBuffer message, M prototype, @Nullable String encoding, long maxBytes) {
-        ByteBuffer plain = isCompressed ? unpacked(message, encoding, maxBytes) : message;
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(plain).newCodedInput();
-        in.enableAliasing(true);
+    /** Returns the message that fills an array from an offset on, decompressed but not decoded. */
+    static ByteString plain(boolean isCompressed, byte[] bytes, int offset, @Nullable String encoding, long maxBytes) {
+        return isCompressed
+                ? UnsafeByteOperations.unsafeWrap(unpacked(bytes, offset, encoding, maxBytes))
+                : UnsafeByteOperations.unsafeWrap(bytes, offset, bytes.length - offset);
+    }
+
+    /**
+     * Decodes a message whose {@linkplain ProtobufParts parts} are counted. Unknown fields are dropped, as each would
+     * take a hundred times its length.
+     *
+     * @param sharesBytes whether keys and values are views of the encoded message, which they then keep in memory
+     */
+    static <M extends Message> M decode(ByteString encoded, M prototype, boolean sharesBytes) {
+        CodedInputStream in = encoded.newCodedInput();
+        in.enableAliasing(sharesBytes);
         try {
             @SuppressWarnings("unchecked")
-            M parsed = (M) prototype.getParserForType().parseFrom(in);
+            M parsed = (M) DiscardUnknownFieldsParser.wrap(prototype.getParserForType())
+                    .parseFrom(in);
             in.checkLastTagWas(0);
             return parsed;
         } catch (InvalidProtocolBufferException e) {
-            throw new GrpcStatus(Code.INTERNAL, "the message cannot be read: " + e.getMessage()).exception();
+            throw unreadable(e);
         }
     }
 
-    private static ByteBuffer unpacked(ByteBuffer message, @Nullable String encoding, long maxBytes) {
+    static StatusException unreadable(IOException why) {
+        return new GrpcStatus(Code.INTERNAL, "the message cannot be read: " + why.getMessage()).exception();
+    }
+
+    private static byte[] unpacked(byte[] bytes, int offset, @Nullable String encoding, long maxBytes) {
         if (!"gzip".equals(encoding)) {
             throw new GrpcStatus(Code.UNIMPLEMENTED, "messages can be compressed by gzip only, not by " + encoding)
                     .exception();
         }
-        byte[] packed = new byte[message.remaining()];
-        message.get(packed);
-        try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(packed))) {
-            long length = Math.min(gunzippedLength(packed, packed.length), maxBytes);
+        try (InputStream in = new SingleGzipMember(new ByteArrayInputStream(bytes, offset, bytes.length - offset))) {
+            long length = Math.min(gunzippedLength(bytes, bytes.length), maxBytes);
             byte[] plain = in.readNBytes(Math.toIntExact(length + 1));
             if (plain.length > maxBytes) {
                 throw EtcdErrors.TOO_LARGE.exception();
             } else if (plain.length > length) { // its memory was reserved for that length
                 throw new IOException("it is longer than its last bytes say");
             }
-            return ByteBuffer.wrap(plain);
+            return plain;
         } catch (IOException e) {
             throw new GrpcStatus(Code.INTERNAL, "the message is not valid gzip: " + e.getMessage()).exception();
+        }
+    }
+
+    /** Refuses a second member. The JDK's stream calls itself for each, so empty members would overflow the stack. */
+    private static final class SingleGzipMember extends GZIPInputStream {
+        private boolean isReading;
+
+        SingleGzipMember(InputStream in) throws IOException {
+            super(in);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            if (isReading) {
+                throw new IOException("it has more than one member");
+            }
+            isReading = true;
+            int count = super.read(into, offset, length);
+            isReading = false;
+            return count;
         }
     }
 

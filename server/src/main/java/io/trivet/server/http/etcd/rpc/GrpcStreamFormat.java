@@ -1,12 +1,13 @@
 package io.trivet.server.http.etcd.rpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import io.trivet.server.http.message.PartLimit;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Messages as gRPC writes them. */
@@ -38,14 +39,13 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
     }
 
     @Override
-    public List<Q> decode(ByteBuffer from) {
-        List<Q> whole = new ArrayList<>();
+    public void decode(ByteBuffer from, Consumer<Q> whole) {
         while (true) {
             while (header.hasRemaining() && from.hasRemaining()) {
                 header.put(from.get());
             }
             if (header.hasRemaining()) {
-                return whole;
+                return;
             }
             int length = header.getInt(1);
             if (length < 0 || length > maxBytes) {
@@ -53,11 +53,13 @@ final class GrpcStreamFormat<Q extends Message> implements StreamFormat<Q> {
             }
             take(from, length);
             if (received < length) {
-                return whole;
+                return;
             }
-            ByteBuffer bytes = ByteBuffer.wrap(message, 0, length);
-            whole.add(GrpcMessages.decode(header.get(0) != 0, bytes, prototype, encoding, maxBytes));
+            ByteString encoded = GrpcMessages.plain(header.get(0) != 0, message, 0, encoding, maxBytes);
+            ProtobufParts.count(encoded, prototype.getDescriptorForType(), PartLimit.FEW);
+            Q decoded = GrpcMessages.decode(encoded, prototype, false); // a watch keeps its request
             discard();
+            whole.accept(decoded);
         }
     }
 

@@ -20,7 +20,6 @@ import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -173,7 +172,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     }
 
     private void receiveAll(byte[] body) {
-        format.decode(ByteBuffer.wrap(body)).forEach(call::received);
+        format.decode(ByteBuffer.wrap(body), call::received);
         call.halfClosed();
     }
 
@@ -202,17 +201,19 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
             LOG.debug("a client has left", e);
             sender.abort();
         } catch (RuntimeException e) {
-            end(EtcdErrors.status(e, true));
+            if (status == null) { // at once, as the next bytes may not begin a message
+                status = EtcdErrors.status(e, true);
+            }
+            wake();
         }
     }
 
     private void decode(ByteBuffer received) {
         unfinished.moved(received.remaining());
-        List<Q> whole = format.decode(received);
-        if (!whole.isEmpty()) {
+        format.decode(received, message -> {
             unfinished.finished();
-        }
-        whole.forEach(call::received);
+            call.received(message);
+        });
         if (format.unfinishedBytes() >= 0 && !unfinished.holds(format.unfinishedBytes())) {
             refuse(Transfers.Reason.STALLED);
         }
@@ -236,7 +237,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     private void receive(ByteBuffer message) {
         try {
             if (status == null && !isClosed) {
-                format.decode(message).forEach(call::received);
+                format.decode(message, call::received);
             }
         } catch (RuntimeException e) {
             end(EtcdErrors.status(e, true));

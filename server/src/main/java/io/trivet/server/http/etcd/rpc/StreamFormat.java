@@ -3,7 +3,7 @@ package io.trivet.server.http.etcd.rpc;
 import com.google.protobuf.Message;
 import io.undertow.server.HttpServerExchange;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The wire format of the messages of a {@link StreamedCall}. An instance that buffers an unfinished message serves only
@@ -13,8 +13,8 @@ import java.util.List;
  */
 interface StreamFormat<Q extends Message> {
 
-    /** Consumes the received bytes, and returns the messages that are complete now. */
-    List<Q> decode(ByteBuffer received);
+    /** Consumes the received bytes, and passes on each message that is complete now. */
+    void decode(ByteBuffer received, Consumer<Q> whole);
 
     /** The memory held by a partly received message; negative when there is none. */
     default int unfinishedBytes() {

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.trivet.etcd.PutRequest;
+import io.trivet.etcd.WatchRequest;
 import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
@@ -33,8 +35,8 @@ class GrpcMessagesTest {
             GrpcStreamFormat<PutRequest> format = new GrpcStreamFormat<>(PutRequest.getDefaultInstance(), null, MAX);
             List<PutRequest> read = new ArrayList<>();
             for (int from = 0; from < all.length; from += piece) {
-                read.addAll(format.decode(
-                        ByteBuffer.wrap(Arrays.copyOfRange(all, from, Math.min(all.length, from + piece)))));
+                format.decode(
+                        ByteBuffer.wrap(Arrays.copyOfRange(all, from, Math.min(all.length, from + piece))), read::add);
             }
             assertEquals(List.of(MESSAGE, PutRequest.getDefaultInstance(), MESSAGE), read, "pieces of " + piece);
         }
@@ -44,7 +46,7 @@ class GrpcMessagesTest {
     void when_aLengthIsOverTheLimit_then_itIsRefusedBeforeTheMessageComes() {
         byte[] header = {0, 0x7F, 0, 0, 0};
         GrpcStreamFormat<PutRequest> format = new GrpcStreamFormat<>(PutRequest.getDefaultInstance(), null, MAX);
-        assertEquals(EtcdErrors.TOO_LARGE, status(() -> format.decode(ByteBuffer.wrap(header))));
+        assertEquals(EtcdErrors.TOO_LARGE, status(() -> format.decode(ByteBuffer.wrap(header), _ -> {})));
     }
 
     @Test
@@ -57,6 +59,31 @@ class GrpcMessagesTest {
         byte[] broken = packed(MESSAGE);
         broken[GrpcMessages.HEADER_BYTES] = 1;
         assertEquals(Code.INTERNAL, status(() -> decode(broken, "gzip", MAX)).code());
+    }
+
+    @Test
+    void when_gzipHasManyEmptyMembers_then_itIsRefused() {
+        byte[] one = packed(PutRequest.getDefaultInstance());
+        byte[] member = Arrays.copyOfRange(one, GrpcMessages.HEADER_BYTES, one.length);
+        byte[] all = joined(Collections.nCopies(100_000, member).toArray(byte[][]::new));
+        assertEquals(
+                "the message is not valid gzip: it has more than one member",
+                status(() -> GrpcMessages.plain(true, all, 0, "gzip", MAX)).text());
+    }
+
+    @Test
+    void when_fieldsAreUnknown_then_theyAreDropped() {
+        ByteString unknown = ByteString.copyFromUtf8("{|".repeat(100)); // empty groups as field 15
+        assertEquals(MESSAGE, GrpcMessages.decode(MESSAGE.toByteString().concat(unknown), MESSAGE, true));
+    }
+
+    @Test
+    void when_aWatchHasHundredsOfFilters_then_itIsRefused() {
+        WatchRequest.Builder watch = WatchRequest.newBuilder();
+        watch.getCreateRequestBuilder().addAllFiltersValue(Collections.nCopies(500, 1));
+        ByteBuffer encoded = ByteBuffer.wrap(GrpcMessages.encode(watch.build()));
+        GrpcStreamFormat<WatchRequest> format = new GrpcStreamFormat<>(WatchRequest.getDefaultInstance(), null, MAX);
+        assertEquals(EtcdErrors.TOO_LARGE, status(() -> format.decode(encoded, _ -> {})));
     }
 
     @Test
@@ -79,11 +106,11 @@ class GrpcMessagesTest {
     }
 
     private static PutRequest decode(byte[] body, @Nullable String encoding, int max) {
-        return GrpcMessages.decode(body, PutRequest.getDefaultInstance(), encoding, max);
+        return GrpcMessages.decode(GrpcMessages.unframe(body, encoding, max), PutRequest.getDefaultInstance(), true);
     }
 
     private static GrpcStatus status(Runnable failing) {
-        return assertThrows(StatusException.class, failing::run).status();
+        return EtcdErrors.status(assertThrows(RuntimeException.class, failing::run), true);
     }
 
     private static byte[] packed(PutRequest message) {
