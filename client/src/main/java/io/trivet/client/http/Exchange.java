@@ -8,9 +8,11 @@ import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -66,6 +68,9 @@ final class Exchange {
     /** The nodes that did not respond to their last attempt, and why. */
     private final Map<URI, Throwable> silent = new LinkedHashMap<>();
 
+    /** The nodes that get a second attempt, because the first may have failed only for its idle connection. */
+    private final Set<URI> excused = new HashSet<>();
+
     Exchange(Transport transport, Call call) {
         this.transport = transport;
         this.call = call;
@@ -115,6 +120,9 @@ final class Exchange {
             request = request(node, time, shortest(held, MAX_SERVER_TIME));
             sending = request;
             call.attempts.incrementAndGet();
+            if (call.kind == Call.Kind.WRITE && transport.repeats()) { // a dead one would leave its outcome unknown
+                transport.connections().closeIdle(node);
+            }
             transport.connections().send(request, shortest(time.dividedBy(3), NEXT_ADDRESS), call.takesPrecedence());
         } catch (Throwable e) { // an invalid header, or anything from the supplier of the token
             if (isUnsure) { // an earlier attempt may have been applied
@@ -144,10 +152,22 @@ final class Exchange {
                 next = transport.nodes().after(node);
                 attempt();
             } else {
-                decide(response != null ? CallResult.of(node, response) : none(request, failure, time));
+                decide(
+                        response != null ? CallResult.of(node, response) : none(request, failure, time),
+                        suggestsDeadConnection(request, response));
             }
         };
-        awaited.whenCompleteAsync(ended, transport::run);
+        awaited.whenComplete((response, failure) -> {
+                    if (suggestsDeadConnection(request, response)) {
+                        transport.connections().closeIdleOlderThan(request);
+                    }
+                })
+                .whenCompleteAsync(ended, transport::run);
+    }
+
+    /** A proxy may close an idle connection with a 408, which can cross the request. */
+    private static boolean suggestsDeadConnection(Request request, @Nullable Response response) {
+        return request.tookIdleConnection() && (response == null || response.status() == 408);
     }
 
     /**
@@ -198,8 +218,7 @@ final class Exchange {
                 mayHaveArrived);
     }
 
-    private void decide(CallResult given) {
-        attempts++;
+    private void decide(CallResult given, boolean mayBeDeadConnection) {
         if (last == null || given.informativeness() >= last.informativeness()) {
             last = given;
         }
@@ -216,7 +235,15 @@ final class Exchange {
         if (call.isEnough(given) || !mayRepeat) {
             end(given);
             return;
-        } else if (attempts >= nodes
+        } else if (mayBeDeadConnection && excused.add(given.node())) {
+            if (given.cause() instanceof HttpTimeoutException) { // the node may as well be frozen
+                transport.nodes().failed(given.node());
+            }
+            attempt();
+            return;
+        }
+        attempts++;
+        if (attempts >= nodes
                 && (given.isPersistentFailure()
                         || call.givesUpAfterOneRound(silent.size() == nodes)
                         || (transport.failsFast() && !isUnsure && allRefuseConnections()))) {

@@ -3,7 +3,6 @@ package io.trivet.client.http.wire;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.SocketChannel;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * The connections to one node. A request that finds none idle takes the next one that is opened or freed. Urgent requests come first, and
  * streams last, as they keep their connection. So a burst of calls or watches does not put its handshakes before a renewal. I/O thread
  * only.
+ *
+ * <p>An idle connection can die unnoticed, as when a NAT forgets it, and those that have been idle for longer have then probably died too.
+ * So <b>one unanswered request must close them all</b>, or each retry would take the next.
  */
 final class ConnectionPool {
     /**
@@ -36,9 +38,7 @@ final class ConnectionPool {
     private static final int INITIAL_WINDOW = 16;
 
     private final HttpConnections context;
-    private final boolean hasTls;
-    private final String host;
-    private final int port;
+    private final Origin origin;
 
     /** The most recently used connection is the first, so that spare ones expire. */
     private final Deque<Idle> idle = new ArrayDeque<>();
@@ -61,6 +61,7 @@ final class ConnectionPool {
 
     private final class Idle {
         final Connection connection;
+        final long number = releases;
         final Future<?> expiry;
 
         Idle(Connection connection) {
@@ -73,22 +74,16 @@ final class ConnectionPool {
         }
     }
 
-    /** {@link URI} parses no host with an underscore, such as Docker Compose makes. So the authority is split here. */
-    ConnectionPool(HttpConnections context, URI node) {
+    ConnectionPool(HttpConnections context, Origin origin) {
         this.context = context;
-        this.hasTls = node.getScheme().equals("https");
-        String authority = node.getRawAuthority();
-        int colon = authority.lastIndexOf(':');
-        boolean hasPort = colon > authority.lastIndexOf(']');
-        this.host = (hasPort ? authority.substring(0, colon) : authority).replaceAll("[\\[\\]]", "");
-        int defaultPort = hasTls ? 443 : 80;
-        this.port = hasPort ? Integer.parseInt(authority.substring(colon + 1)) : defaultPort;
+        this.origin = origin;
     }
 
     void send(Request request, Duration nextAddress, boolean isUrgent) {
         for (Idle next = idle.poll(); next != null; next = idle.poll()) {
             next.expiry.cancel(false);
             if (next.connection.isOpen()) {
+                request.idleNumber = next.number;
                 next.connection.send(request);
                 return;
             }
@@ -97,6 +92,19 @@ final class ConnectionPool {
         waiting.add(waiter);
         request.response().whenCompleteAsync((response, failure) -> leave(waiter), context.loop());
         dialForWaiters();
+    }
+
+    /** Closes the connections that became idle before the one with this number. */
+    void closeIdleBefore(long number) {
+        while (!idle.isEmpty() && idle.getLast().number < number) {
+            Idle oldest = idle.removeLast();
+            oldest.expiry.cancel(false);
+            oldest.connection.close();
+        }
+    }
+
+    void closeIdle() {
+        closeIdleBefore(Long.MAX_VALUE);
     }
 
     /** A dial that a request has given up on may be stuck, and must not hold up the next request. */
@@ -126,7 +134,7 @@ final class ConnectionPool {
     }
 
     private void dial(Duration nextAddress) {
-        Dialer dialer = new Dialer(context, this::newConnection, port, nextAddress);
+        Dialer dialer = new Dialer(context, this::newConnection, origin.port(), nextAddress);
         long releasesBefore = releases;
         dials.add(dialer);
         dialer.result().whenComplete((dialed, failure) -> {
@@ -181,7 +189,7 @@ final class ConnectionPool {
             Comparator<InetAddress> preferredFirst = preferredFirst(preferred);
             context.blocking().execute(() -> {
                 try {
-                    begun.complete(Stream.of(InetAddress.getAllByName(host))
+                    begun.complete(Stream.of(InetAddress.getAllByName(origin.host()))
                             .sorted(preferredFirst)
                             .toList());
                 } catch (UnknownHostException | RuntimeException e) {
@@ -200,7 +208,9 @@ final class ConnectionPool {
     private Connection newConnection() throws IOException {
         SocketChannel socket = SocketChannel.open();
         try {
-            Conduit conduit = hasTls ? new TlsConduit(socket, context.tls(), host, port) : Conduit.plain(socket);
+            Conduit conduit = origin.hasTls()
+                    ? new TlsConduit(socket, context.tls(), origin.host(), origin.port())
+                    : Conduit.plain(socket);
             return new Connection(context.loop(), context.blocking(), socket, conduit, this::release);
         } catch (IOException | RuntimeException e) {
             socket.close();

@@ -48,12 +48,25 @@ public final class HttpConnections implements AutoCloseable {
     public void send(Request request, Duration nextAddress, boolean isUrgent) {
         loop.execute(() -> {
             try {
-                pools.computeIfAbsent(request.node(), node -> new ConnectionPool(this, node))
-                        .send(request, nextAddress, isUrgent);
+                pool(request.node()).send(request, nextAddress, isUrgent);
             } catch (RuntimeException e) {
                 request.response().completeExceptionally(e);
             }
         });
+    }
+
+    /** Closes the connections that have been idle for longer than the one on which a request has got no response. */
+    public void closeIdleOlderThan(Request unanswered) {
+        loop.execute(() -> pool(unanswered.node()).closeIdleBefore(unanswered.idleNumber));
+    }
+
+    /** Closes a node's idle connections, so that the next request gets a new one, or one that has just responded. */
+    public void closeIdle(URI node) {
+        loop.execute(() -> pool(node).closeIdle());
+    }
+
+    private ConnectionPool pool(URI node) {
+        return pools.computeIfAbsent(node, same -> new ConnectionPool(this, Origin.of(node)));
     }
 
     /** Runs a task on the I/O thread after a delay. It may still run shortly after it was cancelled. */
@@ -80,6 +93,10 @@ public final class HttpConnections implements AutoCloseable {
     /** Closes all connections. Requests in progress never complete, so they must be cancelled first. */
     @Override
     public void close() {
-        loop.close();
+        loop.execute(() -> {
+            try (loop) {
+                pools.values().forEach(ConnectionPool::closeIdle); // with close_notify (RFC 9112, 9.8)
+            }
+        });
     }
 }

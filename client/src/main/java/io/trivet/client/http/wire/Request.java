@@ -22,6 +22,9 @@ public final class Request {
     private final AtomicReference<State> state = new AtomicReference<>(State.NEW);
     private final CompletableFuture<Response> response = new CompletableFuture<>();
 
+    /** The pool's number for the idle connection that this request took; 0 if it took none. */
+    volatile long idleNumber;
+
     /**
      * @param target the encoded path and query, after the node's own path
      * @param isStreamed whether the body of a 200 comes as {@link Response#stream}
@@ -39,9 +42,9 @@ public final class Request {
             }
         }
         StringBuilder text = new StringBuilder(method).append(' ').append(path).append(" HTTP/1.1\r\n");
-        header(text, "Host", node.getRawAuthority());
+        header(text, "Host", Origin.of(node).hostHeader());
         header(text, "User-Agent", "trivet-java");
-        if (!method.equals("GET")) {
+        if (body.length > 0 || method.equals("PUT") || method.equals("POST")) { // RFC 9110, 8.6
             header(text, "Content-Length", String.valueOf(body.length));
         }
         headers.forEach((name, value) -> header(text, name, value));
@@ -69,6 +72,11 @@ public final class Request {
     /** Completes on the I/O thread, so its dependents must not block. */
     public CompletableFuture<Response> response() {
         return response;
+    }
+
+    /** Whether it was given an idle connection, which may have been dead by then. */
+    public boolean tookIdleConnection() {
+        return idleNumber > 0;
     }
 
     /**
