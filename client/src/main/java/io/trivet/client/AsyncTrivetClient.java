@@ -656,7 +656,7 @@ public final class AsyncTrivetClient {
         return download(
                 "the log",
                 isStale ? call.query("consistency", "stale") : call,
-                response -> body.expecting(response.headers()),
+                response -> body.expecting(response.number("Content-Length")),
                 timeout.dividedBy(3),
                 response -> logPage(response, body));
     }
@@ -678,7 +678,7 @@ public final class AsyncTrivetClient {
         if (age != null) {
             report.put("age", Json.duration(age));
         }
-        // The age would be too low in a retry, so each node is tried at most once.
+        // The age would be too low in a late retry, so there is only one round over the nodes.
         Call call = new Call(Kind.REPEATABLE_WRITE, "PUT", ARCHIVE, timeout)
                 .withoutTimeoutParameter()
                 .untilOneGives(response -> !response.isTemporary());

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,7 +196,7 @@ public record CallResult(
 
     /** Whether the failure is likely to persist, so that each node is tried only once. */
     boolean isPersistentFailure() {
-        return status == 500 || cause instanceof SSLException;
+        return status == 500 || cause instanceof SSLHandshakeException;
     }
 
     /** Whether this client exceeds a rate limit, which another node would enforce too. */

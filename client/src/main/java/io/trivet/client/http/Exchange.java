@@ -1,5 +1,6 @@
 package io.trivet.client.http;
 
+import io.trivet.client.http.wire.AbortedHandshakeException;
 import io.trivet.client.http.wire.Failures;
 import io.trivet.client.http.wire.Request;
 import io.trivet.client.http.wire.Response;
@@ -265,7 +266,9 @@ final class Exchange {
 
     private boolean allRefuseConnections() {
         return silent.size() == transport.nodes().size()
-                && silent.values().stream().allMatch(ConnectException.class::isInstance);
+                && silent.values().stream()
+                        .allMatch(cause ->
+                                cause instanceof ConnectException || cause instanceof AbortedHandshakeException);
     }
 
     private void pause(long millis) {

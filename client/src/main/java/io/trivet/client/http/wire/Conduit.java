@@ -29,6 +29,11 @@ interface Conduit {
      */
     boolean read(ByteBuffer into) throws IOException;
 
+    /** Whether the input has ended without the {@code close_notify} that only the peer can send. Plain TCP has no such proof. */
+    default boolean mayBeTruncated() {
+        return false;
+    }
+
     /** Writes as much as the socket accepts. */
     void write(ByteBuffer... data) throws IOException;
 

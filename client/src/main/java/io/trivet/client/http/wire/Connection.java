@@ -164,8 +164,11 @@ final class Connection {
         } finally { // a response may precede a reset
             bytes.flip();
             if (current != null) {
-                current.received(bytes, isLast);
+                current.received(bytes);
             }
+        }
+        if (isLast && current != null) {
+            current.inputEnded(conduit.mayBeTruncated());
         }
         if (isLast || bytes.hasRemaining()) { // bytes that no request has asked for must not become the next response
             close();

@@ -4,11 +4,7 @@ import java.io.EOFException;
 import java.net.ProtocolException;
 import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +17,11 @@ final class ResponseParser {
     /** A {@code Location} may have a key of 128 KiB, in three characters for each byte. */
     private static final int MAX_HEAD_BYTES = 1 << 20;
 
-    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.([01]) ([1-9][0-9]{2})( .*)?", Pattern.DOTALL);
-    private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
-    private static final Pattern CHUNK_SIZE = Pattern.compile("([0-9A-Fa-f]{1,15})[ \t]*(;.*)?", Pattern.DOTALL);
+    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.([0-9]) ([1-9][0-9]{2})( .*)?", Pattern.DOTALL);
+    private static final Pattern LENGTH = Pattern.compile("0*[0-9]{1,18}");
+    private static final Pattern CHUNK_SIZE = Pattern.compile("0*([0-9A-Fa-f]{1,15})[ \t]*(;.*)?", Pattern.DOTALL);
+
+    private static final String INVALID_LENGTH = "the response has an invalid Content-Length";
 
     private enum Part {
         STATUS,
@@ -39,10 +37,11 @@ final class ResponseParser {
 
     private final boolean mayBeStreamed;
     private final StringBuilder line = new StringBuilder();
-    private final Map<String, List<String>> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final BodyBuffer body = new BodyBuffer();
     private Part part = Part.STATUS;
+    private boolean isHttp10;
     private int status;
+    private HeaderSection fields = new HeaderSection();
     private @Nullable HttpHeaders headers;
     private boolean isPersistent;
 
@@ -69,9 +68,13 @@ final class ResponseParser {
         }
     }
 
-    /** Must be called when the server has closed the connection. */
-    void endOfInput() throws EOFException {
-        if (part == Part.BODY_UNTIL_CLOSE) {
+    /**
+     * Must be called when the connection has ended.
+     *
+     * @param mayBeTruncated whether TLS has ended without {@code close_notify}, which leaves a body without a length incomplete (9.8)
+     */
+    void endOfInput(boolean mayBeTruncated) throws EOFException {
+        if (part == Part.BODY_UNTIL_CLOSE && !mayBeTruncated) {
             part = Part.END;
         } else if (part != Part.END) {
             throw new EOFException("the connection was closed "
@@ -95,7 +98,13 @@ final class ResponseParser {
             char next = (char) (in.get() & 0xFF);
             require(++lineBytes <= MAX_HEAD_BYTES, "the headers of the response exceed 1 MiB");
             if (next == '\n') {
-                String whole = line.toString().trim();
+                boolean hasCr = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
+                // A bare LF may end only the status line and fields (2.2). Otherwise a short chunk could take the CR as
+                // its data.
+                require(
+                        hasCr || (part != Part.CHUNK_SIZE && part != Part.CHUNK_END),
+                        "a chunk of the response lacks its CRLF");
+                String whole = line.substring(0, line.length() - (hasCr ? 1 : 0));
                 line.setLength(0);
                 part = afterLine(whole);
                 return;
@@ -121,17 +130,15 @@ final class ResponseParser {
     private Part afterStatus(String text) throws ProtocolException {
         Matcher match = STATUS.matcher(text);
         require(match.matches(), "it does not speak HTTP/1.1");
-        isPersistent = match.group(1).equals("1");
+        isHttp10 = match.group(1).equals("0");
         status = Integer.parseInt(match.group(2));
-        fields.clear();
+        require(status != 101, "it switches to another protocol");
+        fields = new HeaderSection();
         return Part.HEADER;
     }
 
     private Part afterHeader(String text) throws ProtocolException {
-        int colon = text.indexOf(':');
-        require(colon > 0, "a header of the response has no name");
-        fields.computeIfAbsent(text.substring(0, colon).trim(), name -> new ArrayList<>())
-                .add(text.substring(colon + 1).trim());
+        fields.add(text);
         return Part.HEADER;
     }
 
@@ -140,30 +147,41 @@ final class ResponseParser {
         if (status < 200) {
             return Part.STATUS; // an interim response
         }
-        String encoding = field("Transfer-Encoding");
-        String length = field("Content-Length");
-        require(encoding.isEmpty() || encoding.equals("chunked"), "the response has an unknown Transfer-Encoding");
-        require(length.isEmpty() || LENGTH.matcher(length).matches(), "the response has an invalid Content-Length");
-        isPersistent &= !field("Connection").contains("close");
-        headers = HttpHeaders.of(fields, (name, value) -> true);
-        if (status == 204 || status == 304) {
-            return Part.END;
-        } else if (!encoding.isEmpty()) {
-            return Part.CHUNK_SIZE;
-        } else if (length.isEmpty()) {
-            isPersistent = false;
-            left = Long.MAX_VALUE;
-            return Part.BODY_UNTIL_CLOSE;
+        isPersistent = !isHttp10 && !fields.elements("Connection").contains("close");
+        Part next = status == 204 || status == 304 ? Part.END : startOfBody();
+        headers = fields.toHeaders();
+        if (next == Part.BODY && !isStreamed()) {
+            body.expecting(left);
         }
-        left = Long.parseLong(length);
-        if (!isStreamed()) {
-            body.expecting(headers);
-        }
-        return left == 0 ? Part.END : Part.BODY;
+        return next;
     }
 
-    private String field(String name) {
-        return String.join(",", fields.getOrDefault(name, List.of())).toLowerCase(Locale.ROOT);
+    private Part startOfBody() throws ProtocolException {
+        if (fields.has("Transfer-Encoding")) {
+            require(!isHttp10, "the response has a Transfer-Encoding, which HTTP/1.0 lacks");
+            require(
+                    fields.elements("Transfer-Encoding").equals(List.of("chunked")),
+                    "the response has an unknown Transfer-Encoding");
+            isPersistent &= !fields.has("Content-Length"); // the server may disagree on where the next response begins
+            return Part.CHUNK_SIZE;
+        } else if (fields.has("Content-Length")) {
+            left = contentLength();
+            return left == 0 ? Part.END : Part.BODY;
+        }
+        isPersistent = false;
+        left = Long.MAX_VALUE;
+        return Part.BODY_UNTIL_CLOSE;
+    }
+
+    /** A proxy may have repeated the value. */
+    private long contentLength() throws ProtocolException {
+        long length = -1;
+        for (String text : fields.elements("Content-Length")) {
+            require(LENGTH.matcher(text).matches() && (length < 0 || length == Long.parseLong(text)), INVALID_LENGTH);
+            length = Long.parseLong(text);
+        }
+        require(length >= 0, INVALID_LENGTH);
+        return length;
     }
 
     private Part afterChunkSize(String text) throws ProtocolException {

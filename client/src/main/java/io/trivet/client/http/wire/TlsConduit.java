@@ -16,7 +16,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 
-/** TLS on a socket. It keeps no complete record between two reads, because the selector would not report it. */
+/**
+ * TLS on a socket. It keeps no complete record between two reads, because the selector would not report it.
+ *
+ * <p><b>It throws {@link SSLHandshakeException} only if the two sides cannot agree on a session</b>, as for a certificate. The server has
+ * then taken no request, and a retry would fail too.
+ */
 final class TlsConduit implements Conduit {
     private final SocketChannel socket;
     private final SSLEngine engine;
@@ -26,6 +31,9 @@ final class TlsConduit implements Conduit {
 
     /** The encrypted output, ready to be written. */
     private final ByteBuffer out;
+
+    /** Whether a record has come after the handshake. Until then, a server with TLS 1.3 may still refuse the client's certificate. */
+    private boolean isAccepted;
 
     /** @param host the certificate must be valid for this name or address */
     TlsConduit(SocketChannel socket, SSLContext context, String host, int port) throws SSLException {
@@ -64,25 +72,32 @@ final class TlsConduit implements Conduit {
                 }
             }
             return Need.WRITE;
-        } catch (SSLException e) {
+        } catch (SSLHandshakeException e) {
             throw e;
+        } catch (SSLException e) {
+            throw hasForeignInput()
+                    ? (SSLException) new SSLHandshakeException(e.getMessage()).initCause(e)
+                    : new AbortedHandshakeException(e);
         } catch (IOException e) {
             throw closedDuringHandshake(scratch, e);
         }
     }
 
+    /** Whether the input is of another protocol. A record begins with its content type, from 20 to 23 (RFC 8446, 5.1). */
+    private boolean hasForeignInput() {
+        return in.position() > 0 && (in.get(0) < 20 || in.get(0) > 23);
+    }
+
     /** A node that refuses the client's certificate closes at once. Its alert says more than the failed write. */
-    private SSLException closedDuringHandshake(ByteBuffer scratch, IOException failure) {
+    private IOException closedDuringHandshake(ByteBuffer scratch, IOException failure) {
         try {
             read(scratch);
-        } catch (SSLException alert) {
+        } catch (SSLHandshakeException alert) {
             return alert;
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
-        SSLException closed = new SSLHandshakeException("Remote host terminated the handshake");
-        closed.initCause(failure);
-        return closed;
+        return new AbortedHandshakeException(failure);
     }
 
     @Override
@@ -94,14 +109,23 @@ final class TlsConduit implements Conduit {
 
     @Override
     public boolean read(ByteBuffer into) throws IOException {
-        decrypt(into);
         int count = 1;
-        // The engine wants room for a record even while it has only a part of it.
-        while (count > 0 && into.remaining() >= 2 * in.capacity() && !engine.isInboundDone()) {
-            count = socket.read(in);
+        try {
             decrypt(into);
+            // The engine wants room for a record even while it has only a part of it.
+            while (count > 0 && into.remaining() >= 2 * in.capacity() && !engine.isInboundDone()) {
+                count = socket.read(in);
+                decrypt(into);
+            }
+        } catch (SSLHandshakeException e) {
+            throw isAccepted ? new SSLException(e.getMessage(), e) : e;
         }
         return count >= 0 && !engine.isInboundDone();
+    }
+
+    @Override
+    public boolean mayBeTruncated() {
+        return !engine.isInboundDone();
     }
 
     /**
@@ -110,6 +134,7 @@ final class TlsConduit implements Conduit {
      */
     private void decrypt(ByteBuffer into) throws IOException {
         while (unwrap(into)) {
+            isAccepted = true;
             runTasks();
             while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP && !engine.isInboundDone() && flush()) {
                 wrap();

@@ -59,11 +59,12 @@ final class Transfer implements BodyStream {
         return !parser.isStreamed() || parser.body().size() == 0;
     }
 
-    void received(ByteBuffer bytes, boolean isLast) throws IOException {
+    void received(ByteBuffer bytes) throws IOException {
         parser.parse(bytes);
-        if (isLast) {
-            parser.endOfInput();
-        }
+    }
+
+    void inputEnded(boolean mayBeTruncated) throws IOException {
+        parser.endOfInput(mayBeTruncated);
     }
 
     boolean isComplete() {
