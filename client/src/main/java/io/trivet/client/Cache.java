@@ -83,7 +83,7 @@ public final class Cache implements AutoCloseable {
 
     static Cache open(Recipes recipes, Range range, CacheOptions options) {
         Cache cache = new Cache(recipes, range, options);
-        cache.feed.start();
+        cache.feed.start().thenAccept(cache::limitFirstLoad);
         cache.closed.thenRun(recipes.transport.atClose(cache::close));
         cache.scheduleCheck();
         try {
@@ -92,6 +92,24 @@ public final class Cache implements AutoCloseable {
         } catch (RuntimeException e) {
             cache.close();
             throw e;
+        }
+    }
+
+    /**
+     * Fails the first load once it has got no further for the timeout, as a watch would reconnect for ever. A large range may take longer
+     * as a whole, and so may the listener that receives it.
+     */
+    private void limitFirstLoad(Watch watch) {
+        if (loaded.isDone()) {
+            return;
+        }
+        boolean hasRecords = records.revision() != CachedRecords.NONE;
+        Duration left = hasRecords ? recipes.timeout : recipes.timeout.minus(watch.stalledFor());
+        if (left.compareTo(Duration.ZERO) > 0) {
+            transport.after(left, () -> limitFirstLoad(watch));
+        } else {
+            loaded.completeExceptionally(new TrivetException("the cache has timed out: its load got no further for "
+                    + recipes.timeout.toMillis() + " ms; does a proxy buffer or cut the response of /v1/watch?"));
         }
     }
 

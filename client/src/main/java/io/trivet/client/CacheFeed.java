@@ -55,10 +55,12 @@ final class CacheFeed {
         this.observer = observer;
     }
 
-    void start() {
+    /** Returns the watch of the first load, once it has opened. If it cannot open, only the observer learns of that. */
+    CompletableFuture<Watch> start() {
         Subscription first = new Subscription(CachedRecords.NONE, "");
         current.set(first);
         first.open();
+        return first.opened;
     }
 
     /** Loads all records again, unless a load is in progress. */

@@ -316,7 +316,7 @@ public final class TrivetClient implements AutoCloseable {
     /**
      * Loads a range into a local cache, which then follows all changes. It returns once the cache is complete.
      *
-     * @throws TrivetException if this first load is refused, or the cluster does not respond within the client's timeout
+     * @throws TrivetException if this first load is refused, or gets no further for the client's timeout
      */
     public Cache cache(Range range) {
         return cache(range, o -> {});

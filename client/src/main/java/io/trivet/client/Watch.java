@@ -13,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,12 +60,19 @@ public final class Watch implements AutoCloseable {
     /** Whether the program has called {@link #ended()}. */
     private volatile boolean isObserved;
 
+    /** The most bytes that one connection has brought. */
+    private volatile long furthest;
+
+    /** When {@link #furthest} last grew, or else when the watch was requested. */
+    private volatile long advancedNanos;
+
     private Watch(
             Transport transport, Range range, WatchOptions options, Duration timeout, Consumer<WatchEvent> listener) {
         this.transport = transport;
         this.range = Objects.requireNonNull(range, "range");
         this.options = options;
         this.timeout = timeout;
+        this.advancedNanos = transport.nanoTime();
         Objects.requireNonNull(listener, "listener");
         this.parser = new WatchParser(event -> deliver(listener, event), options.hasProgress(), options.incarnation());
         this.sharedEnd = transport.callbacks().share(ended);
@@ -149,8 +157,25 @@ public final class Watch implements AutoCloseable {
             parser.beginAfter(response.number("Kv-Revision"));
         }
         opened.complete(this);
-        begin(Download.start(transport, body, SILENCE, new Lines(parser::line)))
+        begin(Download.start(transport, body, SILENCE, sink()))
                 .whenComplete((done, cause) -> disconnected(response, cause));
+    }
+
+    private Download.Sink sink() {
+        Lines lines = new Lines(parser::line);
+        AtomicLong received = new AtomicLong();
+        return piece -> {
+            if (received.addAndGet(piece.length) > furthest) {
+                furthest = received.get();
+                advancedNanos = transport.nanoTime();
+            }
+            lines.accept(piece);
+        };
+    }
+
+    /** How long the initial records have got no further. They start again with each connection, and what is repeated is no progress. */
+    Duration stalledFor() {
+        return Duration.ofNanos(transport.nanoTime() - advancedNanos);
     }
 
     private void disconnected(CallResult response, @Nullable Throwable cause) {

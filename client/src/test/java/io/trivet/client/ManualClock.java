@@ -31,6 +31,11 @@ final class ManualClock implements Clock {
         return timers.stream().anyMatch(timer -> timer.due == now + time.toNanos() && !timer.task.isDone());
     }
 
+    /** Whether a timer is due in at most this time. */
+    synchronized boolean hasTimerWithin(Duration time) {
+        return timers.stream().anyMatch(timer -> timer.due <= now + time.toNanos() && !timer.task.isDone());
+    }
+
     @Override
     public synchronized long nanoTime() {
         return now;
