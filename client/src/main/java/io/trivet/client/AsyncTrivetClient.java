@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  * at a time, and 10,000 more are queued. Further ones fail at once.
  *
  * <p>Futures complete on the client's callback threads, so their dependent actions may block. That never delays a renewal or a blocking
- * call. While 256 callbacks and listeners block, further futures and watches wait for one of them.
+ * call. While 256 callbacks and listeners block, further futures and watches wait for one of them, or for the 256 threads that are added
+ * after each second in which none finishes.
  */
 public final class AsyncTrivetClient {
     private static final String RECORDS = "/v1/kv";

@@ -1,6 +1,5 @@
 package io.trivet.client;
 
-import io.trivet.client.http.ClientThreads;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
 import java.util.Objects;
@@ -65,7 +64,7 @@ public final class Election implements AutoCloseable {
         this.ttl = options.ttl();
         this.task = Objects.requireNonNull(task, "task");
         this.reporter = new Reporter<>("the election", key, options, recipes.transport.callbacks(), this::state);
-        this.thread = ClientThreads.named("election").newThread(this::run);
+        this.thread = recipes.transport.threads().named("election").newThread(this::run);
     }
 
     static Election start(Recipes recipes, String key, String value, ElectionOptions options, Lock.Task<?> task) {

@@ -1,6 +1,5 @@
 package io.trivet.client;
 
-import io.trivet.client.http.ClientThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,7 +80,7 @@ final class Registrar {
         requests.add(request);
         notifyAll();
         if (!hasThread) {
-            ClientThreads.named("registrar").newThread(this::run).start();
+            recipes.transport.threads().named("registrar").newThread(this::run).start();
             hasThread = true;
         }
     }

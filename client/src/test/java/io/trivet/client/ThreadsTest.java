@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("it blocks the common pool, and counts the JVM's threads")
 class ThreadsTest {
     private static final int CALLBACK_THREADS = 256;
+    private static final Duration STALL = Duration.ofSeconds(1);
     private static final Duration TTL = Duration.ofSeconds(6);
 
     private final ManualClock clock = new ManualClock();
@@ -131,15 +133,14 @@ class ThreadsTest {
     }
 
     private void blockAllCallbackThreads() throws IOException {
-        int callbacks = CALLBACK_THREADS + 20;
         AtomicInteger blocked = new AtomicInteger();
-        for (int i = 0; i < callbacks; i++) {
+        for (int i = 0; i < CALLBACK_THREADS; i++) {
             client.async().put("held", "1").thenRun(() -> {
                 blocked.incrementAndGet();
                 unblocked.join();
             });
         }
-        respondToHeld(callbacks);
+        respondToHeld(CALLBACK_THREADS);
         Poll.until(() -> blocked.get() >= CALLBACK_THREADS);
     }
 
@@ -174,10 +175,7 @@ class ThreadsTest {
     void when_aLockIsCancelledWhileItWaitsForACallbackThread_then_itIsReleased() throws Exception {
         blockAllCallbackThreads();
         CompletableFuture<?> lock = client.async().tryLock("job", Duration.ZERO, o -> o.ttl(TTL));
-        Poll.until(() -> {
-            clock.advance(Duration.ofMillis(100));
-            return requests.contains("PUT /v1/locks/job");
-        });
+        Poll.until("the result waits for a thread", () -> clock.hasTimerIn(STALL));
         assertTrue(lock.cancel(false));
         unblocked.complete(null);
         Poll.until(() -> requests.contains("DELETE /v1/locks/job"));
@@ -204,6 +202,72 @@ class ThreadsTest {
             assertFalse(wasCancelled.join());
         } finally {
             others.complete(null);
+        }
+    }
+
+    /** Returns the ends of more callbacks than there are threads, which all wait in the same way. */
+    private List<CompletableFuture<Void>> blockCallbacksIn(Runnable wait) throws IOException {
+        int callbacks = 300;
+        AtomicInteger running = new AtomicInteger();
+        List<CompletableFuture<Void>> ends = IntStream.range(0, callbacks)
+                .mapToObj(i -> client.async().put("held", "1").thenRun(() -> {
+                    running.incrementAndGet();
+                    unblocked.join();
+                    wait.run();
+                }))
+                .toList();
+        respondToHeld(callbacks);
+        Poll.until(() -> running.get() == CALLBACK_THREADS);
+        unblocked.complete(null);
+        return ends;
+    }
+
+    private void advanceUntilDone(CompletableFuture<?> future) {
+        Poll.until(() -> {
+            clock.advance(STALL);
+            return future.isDone();
+        });
+    }
+
+    @Test
+    void when_moreCallbacksThanThreadsWaitForSeveralCalls_then_allFinishWithoutDelay() throws Exception {
+        List<CompletableFuture<Void>> ends = blockCallbacksIn(() -> CompletableFuture.allOf(
+                        client.async().put("a", "1"), client.async().put("b", "1"))
+                .join());
+        for (CompletableFuture<Void> end : ends) {
+            end.get();
+        }
+    }
+
+    @Test
+    void when_allCallbacksBlock_then_watchesGoOn_andTimeoutsFire() throws Exception {
+        Semaphore released = new Semaphore(0);
+        List<CompletableFuture<Void>> ends = blockCallbacksIn(released::acquireUninterruptibly);
+        try {
+            CompletableFuture<WatchEvent> event = new CompletableFuture<>();
+            client.watch(Range.all(), event::complete);
+            advanceUntilDone(event);
+
+            CompletableFuture<?> late = client.async().get("held", o -> o.timeout(Duration.ofSeconds(1)));
+            advanceUntilDone(late);
+            assertInstanceOf(
+                    TrivetException.class,
+                    assertThrows(CompletionException.class, late::join).getCause());
+        } finally {
+            released.release(ends.size());
+        }
+    }
+
+    @Test
+    void when_allCallbacksWaitForACall_andTheClientIsClosed_then_allFinish() throws Exception {
+        CompletableFuture<?> slow = client.async().get("held", o -> o.waitFor(Duration.ofMinutes(1)));
+        Poll.until(() -> held.poll() != null);
+        List<CompletableFuture<Void>> ends = blockCallbacksIn(slow.exceptionally(failure -> null)::join);
+
+        client.close();
+
+        for (CompletableFuture<Void> end : ends) {
+            end.exceptionally(failure -> null).get();
         }
     }
 

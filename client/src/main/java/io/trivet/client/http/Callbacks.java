@@ -1,13 +1,11 @@
 package io.trivet.client.http;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,39 +16,36 @@ import org.jspecify.annotations.Nullable;
  * completes. Thread-safe.
  */
 public final class Callbacks implements Executor {
-    private static final int MAX_THREADS = 256;
-    private static final int MAX_QUEUED = 10_000;
-
     /** True on callback threads. */
     private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
 
-    private final AtomicInteger queued = new AtomicInteger();
+    private final CallbackPool outer;
 
-    /** A callback that comes just after the client's close gets a thread of its own, as it may block like any other. */
-    private final ExecutorService threads = ClientThreads.pool(
-            Callbacks::newThread, MAX_THREADS, late -> newThread(late).start());
+    /** Completes the calls that callbacks make. A callback often waits for those, so they must not queue behind more of its kind. */
+    private final CallbackPool nested;
 
-    Callbacks() {}
-
-    private static Thread newThread(Runnable work) {
-        return ClientThreads.named("callback").newThread(() -> {
+    /** @param timers runs a task after a delay */
+    Callbacks(ThreadFactory threads, BiConsumer<Duration, Runnable> timers) {
+        ThreadFactory marked = work -> threads.newThread(() -> {
             IS_CALLBACK.set(true);
             work.run();
         });
+        outer = new CallbackPool(marked, timers);
+        nested = new CallbackPool(marked, timers);
     }
 
     @Override
     public void execute(Runnable task) {
-        queued.incrementAndGet();
-        threads.execute(() -> {
-            queued.decrementAndGet();
-            task.run();
-        });
+        outer.execute(task);
     }
 
-    /** Whether the queue of callbacks is full, so that no further asynchronous call may begin. */
+    private CallbackPool poolForCaller() {
+        return IS_CALLBACK.get() ? nested : outer;
+    }
+
+    /** Whether too many callbacks are unfinished, so that this thread may begin no further asynchronous call. */
     public boolean isFull() {
-        return queued.get() >= MAX_QUEUED;
+        return poolForCaller().isFull();
     }
 
     /**
@@ -59,9 +54,13 @@ public final class Callbacks implements Executor {
      * @param discard releases a result that comes too late for that
      */
     public <T> CompletableFuture<T> deliver(CompletableFuture<T> call, Consumer<T> discard) {
-        Delivery<T> delivery = new Delivery<>(call, discard);
-        Executor executor = call.isDone() ? Runnable::run : this; // nothing depends on the new future yet
-        delivery.arrival.thenAccept(executor::execute);
+        CompletableFuture<T> delivery = new CompletableFuture<>();
+        Executor executor = call.isDone() ? Runnable::run : poolForCaller(); // nothing depends on the new future yet
+        call.whenComplete((result, failure) -> executor.execute(() -> {
+            if (!settle(delivery, result, failure) && failure == null) {
+                discard.accept(result);
+            }
+        }));
         delivery.whenComplete((result, failure) -> call.cancel(false));
         return delivery;
     }
@@ -78,10 +77,10 @@ public final class Callbacks implements Executor {
      * call it any number of times. None of them can complete that future, which would hide the event from the others.
      */
     public <T> Supplier<CompletableFuture<T>> share(CompletableFuture<T> event) {
-        Shared<T> shared = new Shared<>(event);
+        Shared<T> shared = new Shared<>();
         event.whenComplete((result, failure) -> {
             // Each thread that completes a future runs its remaining dependents. So one that blocks holds up no other.
-            int threads = shared.isRequested ? Math.min(MAX_THREADS, 1 + shared.getNumberOfDependents()) : 0;
+            int threads = shared.isRequested ? Math.min(CallbackPool.THREADS, 1 + shared.getNumberOfDependents()) : 0;
             for (int i = 0; i < threads; i++) {
                 execute(() -> shared.arrive(result, failure));
             }
@@ -99,63 +98,17 @@ public final class Callbacks implements Executor {
 
     /** Lets the queued callbacks finish. */
     void shutdown() {
-        threads.shutdown();
-    }
-
-    /**
-     * A future for the program. A callback that waits for it completes it on its own thread. Otherwise all callback
-     * threads could wait for a free one.
-     */
-    private static class Delivery<T> extends CompletableFuture<T> {
-        private final AtomicBoolean isSettled = new AtomicBoolean();
-
-        /** Completes when the call does, with the task that completes this future. Only its first run has an effect. */
-        final CompletableFuture<Runnable> arrival;
-
-        Delivery(CompletableFuture<T> call, Consumer<T> discard) {
-            arrival = call.handle((result, failure) -> () -> {
-                if (isSettled.compareAndSet(false, true) && !arrive(result, failure) && failure == null) {
-                    discard.accept(result);
-                }
-            });
-        }
-
-        final boolean arrive(T result, @Nullable Throwable failure) {
-            return failure == null ? super.complete(result) : super.completeExceptionally(failure);
-        }
-
-        @Override
-        public T join() {
-            if (IS_CALLBACK.get() && !isDone()) {
-                arrival.join().run();
-            }
-            return super.join();
-        }
-
-        @Override
-        public T get() throws InterruptedException, ExecutionException {
-            if (IS_CALLBACK.get() && !isDone()) {
-                arrival.get().run();
-            }
-            return super.get();
-        }
-
-        @Override
-        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-            if (IS_CALLBACK.get() && !isDone()) {
-                arrival.get(timeout, unit).run();
-            }
-            return super.get(timeout, unit);
-        }
+        outer.shutdown();
+        nested.shutdown();
     }
 
     /** A future that only its event completes. A timeout applies to a new future. */
-    private static final class Shared<T> extends Delivery<T> {
+    private static final class Shared<T> extends CompletableFuture<T> {
         /** Until this is set, the event needs no callback thread. */
         volatile boolean isRequested;
 
-        Shared(CompletableFuture<T> event) {
-            super(event, result -> {});
+        boolean arrive(T result, @Nullable Throwable failure) {
+            return failure == null ? super.complete(result) : super.completeExceptionally(failure);
         }
 
         @Override

@@ -1,22 +1,44 @@
 package io.trivet.client.http;
 
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Creates the client's threads, which are all daemons. */
+/**
+ * Creates the threads of one client, which are all daemons. They start on demand, from any thread that makes a call. So they must inherit
+ * nothing from that thread: they have the context class loader of the one that created this object.
+ */
 public final class ClientThreads {
     private static final long IDLE_SECONDS = 10;
 
-    private ClientThreads() {}
+    private final @Nullable ClassLoader loader = programLoader();
+
+    /** Takes the context class loader of the calling thread. */
+    public ClientThreads() {}
+
+    /**
+     * Returns the context class loader, unless that is an ancestor of the client's own, which then sees more. Under Spring Boot's launcher,
+     * the threads of the common pool have such an ancestor.
+     */
+    private static @Nullable ClassLoader programLoader() {
+        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        ClassLoader own = ClientThreads.class.getClassLoader();
+        boolean isAncestor = context == null
+                || Stream.iterate(own, Objects::nonNull, ClassLoader::getParent).anyMatch(context::equals);
+        return isAncestor ? own : context;
+    }
 
     /** @param role the suffix of the threads' name */
-    public static ThreadFactory named(String role) {
+    public ThreadFactory named(String role) {
         return task -> {
-            Thread thread = new Thread(task, "trivet-client-" + role);
+            Thread thread = new Thread(null, task, "trivet-client-" + role, 0, /* inheritThreadLocals= */ false);
+            thread.setContextClassLoader(loader);
             thread.setDaemon(true);
             return thread;
         };
@@ -31,7 +53,7 @@ public final class ClientThreads {
     }
 
     /** @param afterShutdown runs the tasks that come after the pool's shutdown */
-    static ExecutorService pool(ThreadFactory threads, int maxThreads, Executor afterShutdown) {
+    static ThreadPoolExecutor pool(ThreadFactory threads, int maxThreads, Executor afterShutdown) {
         HandOffQueue queue = new HandOffQueue();
         ThreadPoolExecutor pool =
                 new ThreadPoolExecutor(1, maxThreads, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads, (task, full) -> {

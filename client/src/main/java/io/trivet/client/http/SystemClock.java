@@ -12,7 +12,7 @@ public final class SystemClock implements Clock {
     private final ScheduledThreadPoolExecutor timers;
 
     public SystemClock() {
-        timers = new ScheduledThreadPoolExecutor(1, ClientThreads.named("timer"));
+        timers = new ScheduledThreadPoolExecutor(1, new ClientThreads().named("timer"));
         timers.setRemoveOnCancelPolicy(true);
     }
 

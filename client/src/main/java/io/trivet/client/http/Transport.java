@@ -47,9 +47,10 @@ public final class Transport implements AutoCloseable {
     private final boolean repeats;
     private final boolean failsFast;
     private final Clock clock;
-    private final ExecutorService workers = ClientThreads.pool(ClientThreads.named("worker"), WORKER_THREADS);
+    private final ClientThreads threads = new ClientThreads();
+    private final ExecutorService workers = ClientThreads.pool(threads.named("worker"), WORKER_THREADS);
     private final ExecutorService connectors;
-    private final Callbacks callbacks = new Callbacks();
+    private final Callbacks callbacks = new Callbacks(threads.named("callback"), this::after);
     private final HttpConnections connections;
     private final Gate gate = new Gate(MAX_CALLS, MAX_WAITING_CALLS, workers);
     private final Set<Runnable> atClose = ConcurrentHashMap.newKeySet();
@@ -86,8 +87,8 @@ public final class Transport implements AutoCloseable {
         this.repeats = repeats;
         this.failsFast = failsFast;
         SSLContext context = tls != null ? tls : defaultTls(nodes);
-        connectors = ClientThreads.pool(ClientThreads.named("connect"), nodes.size() + HANDSHAKE_THREADS);
-        connections = new HttpConnections(ClientThreads.named("io"), connectors, clock::after, context, connectTimeout);
+        connectors = ClientThreads.pool(threads.named("connect"), nodes.size() + HANDSHAKE_THREADS);
+        connections = new HttpConnections(threads.named("io"), connectors, clock::after, context, connectTimeout);
     }
 
     /** Returns the JDK's default context, or null if no node has TLS, as the trust store takes a while to load. */
@@ -231,6 +232,10 @@ public final class Transport implements AutoCloseable {
     /** Runs a task on a worker. */
     void run(Runnable task) {
         workers.execute(task);
+    }
+
+    public ClientThreads threads() {
+        return threads;
     }
 
     public Callbacks callbacks() {

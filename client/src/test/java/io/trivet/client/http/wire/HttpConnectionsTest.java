@@ -42,7 +42,7 @@ class HttpConnectionsTest {
     private final Queue<FutureTask<?>> timers = new ConcurrentLinkedQueue<>();
     private volatile Executor resolver = Runnable::run;
     private final HttpConnections connections = new HttpConnections(
-            ClientThreads.named("test"),
+            new ClientThreads().named("test"),
             task -> resolver.execute(task),
             (delay, task) -> {
                 FutureTask<?> timer = new FutureTask<>(task, null);
