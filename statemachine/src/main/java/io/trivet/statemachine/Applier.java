@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,7 @@ final class Applier {
         published.publish(tokens.all());
     }
 
-    List<List<Outcome>> apply(List<Entry> entries, IntPredicate wanted, Runnable progress) {
+    List<List<Outcome>> apply(List<Entry> entries, IntPredicate wanted, LongConsumer progress) {
         requireHealthy();
         requireAscending(entries);
         if (entries.isEmpty()) {
@@ -91,7 +92,7 @@ final class Applier {
         if (millis <= leases.time().millis() && term <= leases.time().term()) {
             return false;
         }
-        try (ApplyBatch pending = batch(() -> {})) {
+        try (ApplyBatch pending = batch(index -> {})) {
             leases.begin(pending.batch(), millis, term, pending.level());
             pending.flush();
             pending.write();
@@ -107,7 +108,7 @@ final class Applier {
             return;
         }
         database.files().throttle().set(false); // RocksDB may not compact before its disk is monitored
-        try (ApplyBatch pending = batch(() -> {})) {
+        try (ApplyBatch pending = batch(index -> {})) {
             if (deletion != null) {
                 deletion.run(database, pending);
             } else {
@@ -118,7 +119,7 @@ final class Applier {
         database.files().throttle().set(true);
     }
 
-    private ApplyBatch batch(Runnable progress) {
+    private ApplyBatch batch(LongConsumer progress) {
         return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, progress);
     }
 
@@ -167,7 +168,7 @@ final class Applier {
     }
 
     private List<List<Outcome>> applyAll(
-            List<Entry> entries, List<Proposal> proposals, IntPredicate wanted, Runnable progress) {
+            List<Entry> entries, List<Proposal> proposals, IntPredicate wanted, LongConsumer progress) {
         List<List<Outcome>> done = new ArrayList<>(entries.size());
         try (ApplyBatch pending = batch(progress)) {
             for (int i = 0; i < entries.size(); i++) {
@@ -189,7 +190,7 @@ final class Applier {
         if (readsDatabase(writes.get(0).command()) && !pending.isWritten()) {
             pending.write();
         }
-        pending.begin(proposal, entry.term());
+        pending.begin(entry, proposal);
         if (writes.get(0).command() instanceof Command.Compact compact
                 && (pending.level() < Level.COMPACTION_TOKEN || pending.useToken(writes.get(0)))) {
             return List.of(compact(entry, compact, pending));

@@ -5,6 +5,7 @@ import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.checkpoint.Rebase;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.KeyBytes;
@@ -51,6 +52,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +72,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final LongValues values;
     private final Locking locking;
     private final Tokens tokens;
-    private final Runnable progress;
+    private final LongConsumer progress;
     private final Map<KeyBytes, Row> changed = new HashMap<>();
     private final Map<KeyBytes, Row> lookedUp = new HashMap<>();
 
@@ -86,6 +88,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private Membership membership;
     private int level;
     private long now;
+
+    /** The index of the entry that was begun last. */
+    private long entryIndex;
 
     /**
      * The size of the long values that {@link #changes} supersede. They are not in the batch, but are loaded for
@@ -106,7 +111,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     /** Whether the current write carries {@link TokenVersion#ROOT}. */
     private boolean isByRoot;
 
-    /** @param progress as in {@link Store#apply(List, java.util.function.IntPredicate, Runnable)} */
+    /** @param progress as in {@link Store#apply(List, java.util.function.IntPredicate, LongConsumer)} */
     ApplyBatch(
             Database database,
             CurrentRecords latest,
@@ -115,7 +120,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             Leases leases,
             LockWaiters waiters,
             Tokens tokens,
-            Runnable progress) {
+            LongConsumer progress) {
         this.progress = progress;
         this.outcomes = outcomes;
         this.tokens = tokens;
@@ -142,11 +147,12 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /** Begins an entry. Its writes get their timestamp from the clock of the leader that proposed it. */
-    void begin(Proposal proposal, long term) {
+    void begin(Entry entry, Proposal proposal) {
+        entryIndex = entry.index();
         long clock = proposal.wallMillis();
         now = level >= Level.CLUSTER_TIME ? clock : Math.max(state.wallMillis(), clock);
         if (proposal.clusterMillis() > 0) {
-            leases.begin(batch, proposal.clusterMillis(), term, level);
+            leases.begin(batch, proposal.clusterMillis(), entry.term(), level);
         }
         if (proposal.stalledSince() > 0) {
             leases.stalled(batch, proposal.stalledSince());
@@ -204,9 +210,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return locking;
     }
 
-    /** Reports that a long entry has not stalled. */
-    void reportProgress() {
-        progress.run();
+    /** Reports that the entry has not stalled. Every loop over an unbounded number of rows must call this for each. */
+    @Override
+    public void reportProgress() {
+        progress.accept(entryIndex);
     }
 
     /** Marks an entry as applied. */
@@ -307,6 +314,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     private void changeKey(KeyDraft change, long revision, int ordinal) {
+        if (ordinal > 0) { // a write of one key pays nothing
+            reportProgress();
+        }
         if (change.row == null) {
             locking.handOver(change, revision);
         }
@@ -588,14 +598,14 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         }
         writeRows();
         reset();
-        progress.run();
+        reportProgress();
     }
 
     private void writeRows() {
         Meta.putState(batch, state);
         leases.write(batch);
         published.announce(state.revision());
-        latest.write(batch, changed.values());
+        latest.write(batch, changed.values(), this::reportProgress);
     }
 
     /** Makes all pending changes visible, and starts an empty batch. */

@@ -93,6 +93,7 @@ final class Compaction {
         Batch batch = pending.batch();
         long end = pending.state().compactedRevision() + 1;
         Runnable step = () -> {
+            pending.reportProgress();
             if (pending.level() >= Level.LARGE_DELETIONS && pending.isStepFull()) {
                 Meta.putNumber(batch, Meta.COMPACTING, first);
                 pending.writeStep();

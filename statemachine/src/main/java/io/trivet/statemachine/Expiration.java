@@ -97,13 +97,14 @@ final class Expiration {
             List<byte[]> next = keys.subList(i, Math.min(i + PREFETCH_KEYS, keys.size()));
             batch.lookUp(next);
             next.forEach(use);
+            batch.reportProgress();
         }
     }
 
     private void delete(Lease lease, boolean expired) {
         TreeMap<byte[], KeyDraft> keys = new TreeMap<>(Arrays::compareUnsigned);
         forEach(
-                batch.leases().keys(lease),
+                batch.leases().keys(lease, batch::reportProgress),
                 Long.MAX_VALUE,
                 key -> keys.put(key, deleted(key, Objects.requireNonNull(batch.currentRow(key)), expired)));
         change(keys.values());

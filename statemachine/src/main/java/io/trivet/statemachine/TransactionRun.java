@@ -88,6 +88,9 @@ final class TransactionRun {
 
         /** Lists records as they were before the transaction. */
         ListResult list(ListRequest request);
+
+        /** Called for each row of a range, as a long transaction must not be taken for a stalled one. */
+        default void reportProgress() {}
     }
 
     /** Aborts the transaction without any change. */
@@ -122,6 +125,7 @@ final class TransactionRun {
     private int swept;
     private long historyBytesLeft;
 
+    private int parts;
     private int steps;
     private int changes;
     private long changedBytes;
@@ -192,7 +196,6 @@ final class TransactionRun {
                 if (!changed.containsKey(key) && used.contains(lease(row))) {
                     capacity.replace(key, row, null);
                 }
-                target.reportProgress();
                 return true;
             });
         }
@@ -220,13 +223,22 @@ final class TransactionRun {
     private boolean apply(Command.Transaction transaction, List<OperationResult> results) {
         boolean succeeds = transaction.compare().stream().allMatch(this::holds);
         for (Operation operation : succeeds ? transaction.then() : transaction.otherwise()) {
+            beginPart();
             results.add(apply(operation));
         }
         return succeeds;
     }
 
+    /** Reports progress before a comparison or an operation. A transaction with one of each pays nothing. */
+    private void beginPart() {
+        if (++parts > 2) {
+            records.reportProgress();
+        }
+    }
+
     /** Evaluates a comparison against the state before the transaction, even in a nested transaction. */
     private boolean holds(Comparison comparison) {
+        beginPart();
         KeyRange range = comparison.range();
         boolean needsValue = comparison instanceof Comparison.ValueIs;
         if (!comparison.hasRange()) {
@@ -434,7 +446,6 @@ final class TransactionRun {
                 count(draft);
             }
             deleted.add(draft);
-            Objects.requireNonNull(batch).reportProgress();
             if (delete.returnsRecords()) {
                 records.add(new Item(key, addToResponse(key, row)));
             }
@@ -443,6 +454,7 @@ final class TransactionRun {
         for (KeyDraft draft : deleted) {
             markDeleted(draft);
             changed.put(draft.key, draft);
+            this.records.reportProgress();
         }
         return new OperationResult.Deleted(deleted.size(), records);
     }
@@ -488,7 +500,6 @@ final class TransactionRun {
         } else if (++swept > MAX_SWEPT) {
             throw new RejectedException(Reason.TOO_LARGE);
         }
-        Objects.requireNonNull(batch).reportProgress();
     }
 
     private OperationResult select(Operation.Select select) {
@@ -528,6 +539,7 @@ final class TransactionRun {
                 read(item.key().length + item.record().value().length);
             }
             filtered.add(page);
+            records.reportProgress();
             rest = page.rest();
         }
     }
@@ -593,6 +605,7 @@ final class TransactionRun {
     private boolean walkStored(KeyRange range, Visitor visitor) {
         try (Cursor rows = records.rows(range)) {
             while (rows.hasRow() && visitor.visit(rows.key(), rows.value())) {
+                records.reportProgress();
                 rows.next();
             }
             return !rows.hasRow();
@@ -606,6 +619,7 @@ final class TransactionRun {
                 rows.toLast();
             }
             while (rows.hasRow()) {
+                records.reportProgress();
                 Sweep sweep = sweeps.at(rows.key());
                 if (sweep == null) {
                     if (!visitor.visit(rows.key(), rows.value())) {

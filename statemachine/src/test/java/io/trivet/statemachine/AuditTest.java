@@ -60,7 +60,7 @@ class AuditTest {
                         new PublishedState(Meta.open(database), Membership.NONE, Level.OLDEST, ClusterTime.ZERO),
                         new Leases(database),
                         new RangeCounts())
-                .apply(entries, entry -> true, () -> {});
+                .apply(entries, entry -> true, index -> {});
     }
 
     @Test

@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,17 +91,6 @@ class LargeDeletionTest {
             LockRequest request = new LockRequest(new byte[] {ticket}, key("v"), "", new Lifetime.Ttl(9_000), "9s");
             apply(store, new Command.Lock(old(LOCK), request, true));
         }
-    }
-
-    /** The attempt before a large one reads 100,000 records in vain. Many of those in a row are no hanging disk. */
-    @Test
-    void when_anOrdinaryDeletionReadsItsRange_then_itReportsProgress() {
-        fill();
-        AtomicInteger reports = new AtomicInteger();
-
-        store.apply(List.of(entry(store.appliedIndex() + 1, DELETION)), entry -> true, reports::incrementAndGet);
-
-        assertEquals(RECORDS, reports.get());
     }
 
     @Test
@@ -322,9 +310,9 @@ class LargeDeletionTest {
 
     /** Applies a command, and calls back after each of its steps. */
     private void applyInSteps(Command command, Runnable afterStep) {
-        Database database = store.use(OpenStore::database);
-        store.apply(List.of(entry(store.appliedIndex() + 1, command)), entry -> true, () -> {
-            if (database.isFrozen()) {
+        store.apply(List.of(entry(store.appliedIndex() + 1, command)), entry -> true, index -> {
+            if (StackWalker.getInstance()
+                    .walk(calls -> calls.anyMatch(call -> call.getMethodName().equals("writeStep")))) {
                 afterStep.run();
             }
         });

@@ -83,6 +83,11 @@ record ClusterLog(Scheduler scheduler, LevelGate gate, WriteQueue writes, Reads 
     }
 
     @Override
+    public @Nullable Duration timeWithoutContact() {
+        return reads.timeWithoutContact();
+    }
+
+    @Override
     public long clusterMillis() {
         return clock.millis();
     }

@@ -1,6 +1,8 @@
 package io.trivet.server.raft;
 
+import com.google.common.collect.Comparators;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.directory.DataDirectory;
 import io.trivet.server.directory.NodeIdentity;
@@ -60,7 +62,11 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     private volatile String group = "";
     private volatile @Nullable Parts parts;
 
-    /** The parts that handle requests once this node is part of the cluster. */
+    /**
+     * The parts that handle requests once this node is part of the cluster.
+     *
+     * @param maxTimeout how long forwarded writes may wait in a queue that moves
+     */
     record Parts(
             ClusterLog log,
             Reads reads,
@@ -70,6 +76,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
             Takeovers takeovers,
             PeerReports reports,
             NodeIdentity identity,
+            Duration maxTimeout,
             BooleanSupplier requiresTokens) {
         /**
          * Introduces this node to one that is not part of the cluster yet, or perhaps not any more. Does not wait for a first
@@ -186,7 +193,7 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
         return switch (request.kind()) {
             case STATUS ->
                 done(PeerResponse.ok(PeerCodec.encode(parts.context().status().get())));
-            case PROPOSE -> propose(parts.log(), body, deadline);
+            case PROPOSE -> propose(parts, body, timeout);
             case CONFIRM -> done(PeerResponse.ok(PeerCodec.encode(parts.reads().confirmation())));
             case READ_INDEX -> {
                 TermConfirmation follower = PeerCodec.decodeConfirmation(body);
@@ -224,9 +231,13 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
     }
 
     /**
-     * Decodes the writes before they are proposed, so that nothing gets into the log that a replica could not read.
+     * Decodes the writes before they are proposed, so that nothing gets into the log that a replica could not read. Their timeout
+     * restarts while the queue moves. If a client has set its own, the sender enforces that.
      */
-    private static CompletableFuture<PeerResponse> propose(ClusterLog log, byte[] body, Deadline deadline) {
+    private static CompletableFuture<PeerResponse> propose(Parts parts, byte[] body, Duration timeout) {
+        ClusterLog log = parts.log();
+        QueueTimeout longest = QueueTimeout.of(Comparators.max(timeout, parts.maxTimeout()));
+        Deadline deadline = Deadline.after(timeout, longest, parts.context().scheduler());
         List<Write> forwarded = ProposalCodec.decode(ByteBuffer.wrap(body)).writes();
         return log.proposeForwarded(forwarded, deadline)
                 .thenApply(outcomes ->

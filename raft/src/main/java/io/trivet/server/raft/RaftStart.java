@@ -28,6 +28,7 @@ import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberNetwork;
+import io.trivet.server.raft.peer.Question;
 import io.trivet.server.raft.peer.RaftGuards;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.read.LogPages;
@@ -43,6 +44,7 @@ import io.trivet.server.raft.storage.RaftStorage;
 import io.trivet.server.raft.takeover.OwnLog;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.server.raft.write.ClusterClock;
+import io.trivet.server.raft.write.LeaderProgress;
 import io.trivet.server.raft.write.QueueMetrics;
 import io.trivet.server.raft.write.RaftSender;
 import io.trivet.server.raft.write.WriteQueue;
@@ -179,7 +181,12 @@ public final class RaftStart {
                 snapshots);
 
         QueueMetrics queueMetrics = new QueueMetrics(metrics);
-        sender = new RaftSender(context, store, clock, queueMetrics);
+        LeaderProgress leaderProgress = new LeaderProgress(
+                scheduler,
+                progress.longEntries(),
+                (to, deadline) -> context.transport().ask(to, Question.STATUS, deadline),
+                config.limits().defaultTimeout());
+        sender = new RaftSender(context, store, clock, leaderProgress, queueMetrics);
         level = new ClusterLevel(scheduler, store, leadership, context.probe()::ask, sender);
         writes = new WriteQueue(
                 scheduler,
@@ -264,6 +271,7 @@ public final class RaftStart {
                 store,
                 snapshots.own(),
                 leadership,
+                progress::entryAdvanced,
                 applied,
                 local.fatal(),
                 storage.metrics());
@@ -363,6 +371,7 @@ public final class RaftStart {
                         takeovers,
                         reports,
                         local.directory().identity(),
+                        config.limits().maxTimeout(),
                         () -> config.auth().isOn() && !store.accounts().isOn()));
         elections.started();
     }

@@ -21,7 +21,7 @@ public interface ReplicatedLog {
      *
      * @param outcomeBytes the length of the records that it returns, which counts against what may be in flight
      * @param deadline is {@linkplain Deadline#postponedTo postponed} while the write is queued after others that keep
-     *     completing
+     *     completing, or after a long one that advances
      * @param thread runs the task that sends the write. If it is the connection's thread, all writes that arrive
      *     before the task runs are sent together; {@code Runnable::run} sends at once
      * @return its outcome. Fails with {@link Failure.Unavailable} when the write was certainly not applied and never
@@ -70,6 +70,14 @@ public interface ReplicatedLog {
 
     /** An upper bound for how stale this node's store is; null when nothing was confirmed since the start. */
     @Nullable Duration staleness();
+
+    /**
+     * For how long this node could have had a read confirmed, and has not: the {@link #staleness} without the time in which
+     * its store has advanced within a long entry.
+     */
+    default @Nullable Duration timeWithoutContact() {
+        return staleness();
+    }
 
     /** The cluster time in milliseconds, as far as this node knows. Records and leases expire by it. */
     long clusterMillis();

@@ -283,7 +283,7 @@ public final class ClusterService {
 
     /**
      * Whether this node serves linearizable reads right now: its last confirmed read-index round is no older than the
-     * probe's period allows, and its disk does not hang.
+     * probe's period allows, and its disk does not hang. Reads wait for a long entry that advances, so its time does not count.
      */
     public Health readiness() {
         if (stopping) {
@@ -293,9 +293,9 @@ public final class ClusterService {
         if (!hangs.isEmpty()) { // reads are still confirmed during a hang, unless there are writes
             return new Health(false, "not ready: " + hangs);
         }
-        Duration staleness = log.staleness();
+        Duration silence = log.timeWithoutContact();
         Duration allowed = config.raft().maxStalenessForReadiness();
-        if (staleness != null && staleness.compareTo(allowed) <= 0) {
+        if (silence != null && silence.compareTo(allowed) <= 0) {
             return new Health(true, "ready");
         }
         MemberStatus own = own();
@@ -309,7 +309,7 @@ public final class ClusterService {
             String troubles = cluster.troubles();
             return new Health(false, "not ready: no leader is known" + (troubles.isEmpty() ? "" : "; " + troubles));
         }
-        return new Health(false, "not ready: " + whyUnconfirmed(nodeId(), leader, staleness, own.appliedIndex()));
+        return new Health(false, "not ready: " + whyUnconfirmed(nodeId(), leader, log.staleness(), own.appliedIndex()));
     }
 
     /** @param staleness the age of the node's last confirmed read; null if it has had none */

@@ -255,6 +255,11 @@ public final class StoreAccess {
         return log.staleness();
     }
 
+    /** See {@link ReplicatedLog#timeWithoutContact}. */
+    public @Nullable Duration timeWithoutContact() {
+        return log.timeWithoutContact();
+    }
+
     /** Counts a failure for the metrics. */
     public <T> CompletableFuture<T> counted(CompletableFuture<T> operation) {
         return operation.whenComplete((result, failure) -> {

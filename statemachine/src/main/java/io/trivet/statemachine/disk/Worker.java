@@ -2,11 +2,13 @@ package io.trivet.statemachine.disk;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A background thread for work that can overlap with its owner's, such as a digest or a sync. Tasks run in order, and none runs after one
@@ -56,6 +58,20 @@ public final class Worker implements AutoCloseable {
                 throw failure;
             }
             throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    /**
+     * Waits a while for all submitted tasks, also if this thread is interrupted, and returns whether they are done. Rethrows
+     * the unchecked failure of one.
+     */
+    public boolean tryAwait(Duration timeout) {
+        try {
+            return last.thenApply(done -> true)
+                    .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
     }
 

@@ -13,6 +13,8 @@ import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,8 @@ public final class Leases {
 
     /** More ids than the old cluster can have granted after the state that is restored or taken over. */
     private static final long SKIPPED_LEASES = 1L << 30;
+
+    private static final int PAGE_KEYS = 1_000;
 
     private final Database database;
     private final Map<Long, Optional<Lease>> unwritten = new HashMap<>();
@@ -184,9 +188,21 @@ public final class Leases {
         unwritten.put(lease.id(), Optional.empty());
     }
 
-    /** The keys of a lease in the database, ignoring pending changes. */
-    public List<byte[]> keys(Lease lease) {
-        return ExpiryRows.keys(database, lease.id(), new byte[0], Integer.MAX_VALUE);
+    /**
+     * The keys of a lease in the database, ignoring pending changes.
+     *
+     * @param progress called after each page of keys
+     */
+    public List<byte[]> keys(Lease lease, Runnable progress) {
+        List<byte[]> keys = new ArrayList<>();
+        for (byte[] start = {}; ; start = Arrays.copyOf(keys.getLast(), keys.getLast().length + 1)) {
+            List<byte[]> page = ExpiryRows.keys(database, lease.id(), start, PAGE_KEYS);
+            keys.addAll(page);
+            if (page.size() < PAGE_KEYS) {
+                return keys;
+            }
+            progress.run();
+        }
     }
 
     /** Updates the expiry rows for a change of a key's record. */

@@ -79,13 +79,13 @@ public final class CurrentRecords {
     }
 
     /**
-     * Makes a batch visible, as {@link Database#write} does.
+     * Makes a batch visible, as {@link Database#write(Batch, Runnable)} does.
      *
      * @param rows the rows that the batch writes to this family
      */
-    public void write(Batch batch, Collection<Row> rows) {
+    public void write(Batch batch, Collection<Row> rows, Runnable progress) {
         rows.forEach(row -> cache.beginWrite(row.key()));
-        database.write(batch);
+        database.write(batch, progress);
         rows.forEach(row -> cache.endWrite(row.key(), row.bytes()));
     }
 }

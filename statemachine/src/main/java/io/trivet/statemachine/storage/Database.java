@@ -8,9 +8,11 @@ import io.trivet.statemachine.disk.CompactionLimit;
 import io.trivet.statemachine.disk.Disk;
 import io.trivet.statemachine.disk.OsError;
 import io.trivet.statemachine.disk.StoreDisk;
+import io.trivet.statemachine.disk.Worker;
 import io.trivet.statemachine.storage.RecentPuts.Put;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -55,6 +57,11 @@ public final class Database implements RowSource, AutoCloseable {
     static {
         RocksDB.loadLibrary();
     }
+
+    /** A batch of this size may take so long to write that its progress is reported. */
+    private static final long LONG_BATCH_BYTES = 2 << 20;
+
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(10);
 
     private final Path directory;
     private final NativeObjects natives = new NativeObjects();
@@ -384,20 +391,56 @@ public final class Database implements RowSource, AutoCloseable {
 
     /** Makes a batch visible atomically. It is durable only after {@link #flush}. */
     public void write(Batch batch) {
+        write(batch, () -> {});
+    }
+
+    /** @param progress called on this thread while the rows of a large batch are added, but not while they wait for the disk */
+    public void write(Batch batch, Runnable progress) {
         checkOpen();
         writing.lock();
         try {
             for (Put put : batch.puts) {
                 deletedRanges(put.family()).cut(put.key());
             }
-            rocks.write(writeOptions, batch.rows);
+            if (batch.bytes() < LONG_BATCH_BYTES) {
+                add(batch);
+            } else {
+                addObserved(batch, progress);
+            }
             recentPuts.add(List.copyOf(batch.puts), rocks.getLatestSequenceNumber());
             deletedValueBytes.addAndGet(batch.deletedValueBytes);
-        } catch (RocksDBException e) {
-            throw failed("write " + directory, e);
         } finally {
             writing.unlock();
         }
+    }
+
+    private void add(Batch batch) {
+        try {
+            rocks.write(writeOptions, batch.rows);
+        } catch (RocksDBException e) {
+            throw failed("write " + directory, e);
+        }
+    }
+
+    /** RocksDB adds a batch in one call. So another thread makes that call, while this one sees the memtables grow. */
+    private void addObserved(Batch batch, Runnable progress) {
+        try (Worker writer = new Worker("trivet-write")) {
+            long rows = rowsInMemtables();
+            writer.submit(() -> add(batch));
+            while (!writer.tryAwait(PROGRESS_INTERVAL)) {
+                long before = rows;
+                rows = rowsInMemtables();
+                if (rows != before) {
+                    progress.run();
+                }
+            }
+        } catch (RocksDBException e) {
+            throw failed("write " + directory, e);
+        }
+    }
+
+    private long rowsInMemtables() throws RocksDBException {
+        return rocks.getAggregatedLongProperty("rocksdb.num-entries-active-mem-table");
     }
 
     /** How many bytes of long values were deleted since the database was opened. */

@@ -23,6 +23,7 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +52,16 @@ public final class LogApplier extends StateMachineAdapter {
     private final Store store;
     private final Snapshots snapshots;
     private final Leadership leadership;
+    private final LongConsumer advanced;
     private final Runnable applied;
     private final FatalErrorHandler fatal;
     private final WriteMetrics metrics;
     private volatile boolean halted;
 
+    /**
+     * @param advanced receives the index of an entry within which the store has advanced
+     * @param applied runs after each batch
+     */
     public LogApplier(
             Scheduler scheduler,
             Synced synced,
@@ -63,6 +69,7 @@ public final class LogApplier extends StateMachineAdapter {
             Store store,
             Snapshots snapshots,
             Leadership leadership,
+            LongConsumer advanced,
             Runnable applied,
             FatalErrorHandler fatal,
             WriteMetrics metrics) {
@@ -72,6 +79,7 @@ public final class LogApplier extends StateMachineAdapter {
         this.store = store;
         this.snapshots = snapshots;
         this.leadership = leadership;
+        this.advanced = advanced;
         this.applied = applied;
         this.fatal = fatal;
         this.metrics = metrics;
@@ -113,7 +121,7 @@ public final class LogApplier extends StateMachineAdapter {
             }
             long begun = scheduler.nanoTime();
             applying.start();
-            List<List<Outcome>> outcomes = store.apply(entries, entry -> proposals.get(entry) != null, applying::start);
+            List<List<Outcome>> outcomes = store.apply(entries, entry -> proposals.get(entry) != null, this::advanced);
             count(entries, proposals, begun, scheduler.nanoTime());
             complete(proposals, outcomes);
             applied.run();
@@ -122,6 +130,11 @@ public final class LogApplier extends StateMachineAdapter {
         } finally {
             applying.stop();
         }
+    }
+
+    private void advanced(long index) {
+        applying.start();
+        advanced.accept(index);
     }
 
     private void count(List<Entry> entries, List<@Nullable PendingProposal> proposals, long begun, long finished) {

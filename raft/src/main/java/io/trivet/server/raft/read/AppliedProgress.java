@@ -2,20 +2,16 @@ package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.statemachine.Store;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** How far this node has applied the log, for the reads that wait for it. Thread-safe. */
 public final class AppliedProgress {
     private final AppliedWaiters revisions;
     private final AppliedWaiters indexes;
-    private final Scheduler scheduler;
-    private final Store store;
-    private final AtomicLong longEntryProgress = new AtomicLong();
+    private final LongEntries longEntries;
     private volatile long raftApplied;
 
     public AppliedProgress(Scheduler scheduler, Store store) {
-        this.scheduler = scheduler;
-        this.store = store;
+        longEntries = new LongEntries(scheduler);
         revisions = new AppliedWaiters(scheduler, "revision", store::revision);
         indexes = new AppliedWaiters(scheduler, "index", () -> Math.max(store.appliedIndex(), raftApplied));
     }
@@ -24,6 +20,13 @@ public final class AppliedProgress {
     public void storeAdvanced() {
         revisions.wake();
         indexes.wake();
+    }
+
+    /** Called on the apply thread when the store has advanced within an entry. */
+    public void entryAdvanced(long index) {
+        if (longEntries.advanced(index)) {
+            indexes.approach();
+        }
     }
 
     /**
@@ -35,10 +38,13 @@ public final class AppliedProgress {
         indexes.wake();
     }
 
-    /** When this node last applied an entry, by {@link Scheduler#nanoTime}; now, if a long one has advanced since the last call. */
+    /** When this node last applied an entry or advanced within a long one, by {@link Scheduler#nanoTime}. */
     public long advancedAt() {
-        long progress = store.longEntryProgress();
-        return progress > longEntryProgress.getAndSet(progress) ? scheduler.nanoTime() : indexes.advancedAt();
+        return indexes.advancedAt();
+    }
+
+    public LongEntries longEntries() {
+        return longEntries;
     }
 
     AppliedWaiters revisions() {

@@ -22,7 +22,7 @@ final class AppliedWaiters {
     private final TreeMap<Long, List<CompletableFuture<Void>>> waiting = new TreeMap<>();
     private volatile long lowest = Long.MAX_VALUE;
 
-    /** The last number that {@link #wake} has seen. {@link #advancedAt} is when it first saw it. */
+    /** The last number that {@link #wake} has seen. */
     private volatile long seen;
 
     private volatile long advancedAt;
@@ -75,6 +75,11 @@ final class AppliedWaiters {
     /** When the store last advanced, by {@link Scheduler#nanoTime}. */
     long advancedAt() {
         return advancedAt;
+    }
+
+    /** Called when the store has advanced toward the next number, without reaching it. */
+    void approach() {
+        advancedAt = scheduler.nanoTime();
     }
 
     /** Called after the store may have advanced. Takes no lock when no waiter is due. */

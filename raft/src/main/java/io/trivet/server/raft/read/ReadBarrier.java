@@ -52,6 +52,7 @@ final class ReadBarrier {
     private record PendingRead(Executor thread, CompletableFuture<Void> future) {}
 
     private final Scheduler scheduler;
+    private final LongEntries longEntries;
     private final Round round;
     private final Executor retryLater;
     private final Supplier<FailureException> late;
@@ -59,17 +60,32 @@ final class ReadBarrier {
     private List<PendingRead> waiting = new ArrayList<>();
     private boolean running;
     private volatile long confirmedAt;
+
+    /** {@link #confirmedAt} by {@link LongEntries#nanoTimeWithout}. */
+    private volatile long contactAt;
+
     private volatile boolean everConfirmed;
 
     /** Whether the last completed round failed. */
     private volatile boolean isFailing;
+
+    /** Creates a barrier whose rounds do not wait for the store. */
+    ReadBarrier(Scheduler scheduler, Round round, Executor retryLater, Supplier<FailureException> late) {
+        this(scheduler, new LongEntries(scheduler), round, retryLater, late);
+    }
 
     /**
      * @param round runs a round
      * @param retryLater runs a task a little later, so that failed rounds are not repeated in a tight loop
      * @param late supplies the failure of a read that times out
      */
-    ReadBarrier(Scheduler scheduler, Round round, Executor retryLater, Supplier<FailureException> late) {
+    ReadBarrier(
+            Scheduler scheduler,
+            LongEntries longEntries,
+            Round round,
+            Executor retryLater,
+            Supplier<FailureException> late) {
+        this.longEntries = longEntries;
         this.late = late;
         this.scheduler = scheduler;
         this.round = round;
@@ -80,7 +96,7 @@ final class ReadBarrier {
     /**
      * A future that completes once a read of the store is linearizable, or fails with {@link Failure.Unavailable}, or
      * at the deadline. An extendable deadline is extended until a round fails: a round that takes long is still making
-     * progress.
+     * progress. After that it is extended only while a long entry advances.
      *
      * @param thread starts the round if this read is the first to need one; reads that arrive until then share it
      */
@@ -98,7 +114,7 @@ final class ReadBarrier {
     }
 
     private long movedAt() {
-        return isFailing ? confirmedAt : scheduler.nanoTime();
+        return isFailing ? longEntries.advancedAtOr(confirmedAt) : scheduler.nanoTime();
     }
 
     /** Waits for a round although no client reads. Fails like {@link #await}. */
@@ -119,6 +135,11 @@ final class ReadBarrier {
         return everConfirmed ? Duration.ofNanos(scheduler.nanoTime() - confirmedAt) : null;
     }
 
+    /** The {@link #staleness} without the time in which a long entry has advanced. */
+    @Nullable Duration timeWithoutContact() {
+        return everConfirmed ? Duration.ofNanos(longEntries.nanoTimeWithout() - contactAt) : null;
+    }
+
     private void startRound() {
         List<PendingRead> served;
         synchronized (this) {
@@ -130,10 +151,11 @@ final class ReadBarrier {
             waiting = new ArrayList<>();
         }
         long startedAt = scheduler.nanoTime();
+        long startedAtWithout = longEntries.nanoTimeWithout();
         AtomicBoolean completed = new AtomicBoolean();
         Consumer<Result> done = result -> {
             if (completed.compareAndSet(false, true)) {
-                finish(result, startedAt, served);
+                finish(result, startedAt, startedAtWithout, served);
             }
         };
         try {
@@ -160,11 +182,12 @@ final class ReadBarrier {
         Threads.execute(thread, this::startRound);
     }
 
-    private void finish(Result result, long startedAt, List<PendingRead> served) {
+    private void finish(Result result, long startedAt, long startedAtWithout, List<PendingRead> served) {
         isFailing = result != Result.CONFIRMED;
         switch (result) {
             case CONFIRMED -> {
                 confirmedAt = startedAt;
+                contactAt = startedAtWithout;
                 everConfirmed = true;
                 served.forEach(read -> read.future().complete(null));
                 startNextRound();

@@ -88,7 +88,8 @@ public final class Reads {
         ReadRound round = new ReadRound(
                 scheduler, node, raftState, followerRound, leaderRound, stopped, config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
-        barrier = new ReadBarrier(scheduler, this.metrics.timed(scheduler, round), timer::soon, this::late);
+        barrier = new ReadBarrier(
+                scheduler, progress.longEntries(), this.metrics.timed(scheduler, round), timer::soon, this::late);
     }
 
     /** From now on, runs a read-index round whenever none was confirmed for an interval. */
@@ -149,5 +150,10 @@ public final class Reads {
     /** See {@link ReplicatedLog#staleness}. */
     public @Nullable Duration staleness() {
         return barrier.staleness();
+    }
+
+    /** See {@link ReplicatedLog#timeWithoutContact}. */
+    public @Nullable Duration timeWithoutContact() {
+        return barrier.timeWithoutContact();
     }
 }

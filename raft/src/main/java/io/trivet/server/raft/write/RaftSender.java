@@ -34,18 +34,21 @@ public final class RaftSender implements WriteSender {
     private final PeerTransport transport;
     private final Store store;
     private final ClusterClock clock;
+    private final LeaderProgress progress;
     private final LeaderDrain drain;
     private final SpaceGate space;
     private final ClusterSpace disks;
     private final QueueMetrics metrics;
 
-    public RaftSender(RaftContext context, Store store, ClusterClock clock, QueueMetrics metrics) {
+    public RaftSender(
+            RaftContext context, Store store, ClusterClock clock, LeaderProgress progress, QueueMetrics metrics) {
         this.node = context.node();
         this.raftState = context.raftState();
         this.members = context.members();
         this.transport = context.transport();
         this.store = store;
         this.clock = clock;
+        this.progress = progress;
         this.drain = context.drain();
         this.space = new SpaceGate(context.space(), store);
         this.disks = context.space();
@@ -60,6 +63,11 @@ public final class RaftSender implements WriteSender {
     @Override
     public @Nullable Address leader() {
         return raftState.leader();
+    }
+
+    @Override
+    public long advancedAt() {
+        return progress.advancedAt();
     }
 
     @Override
@@ -100,9 +108,10 @@ public final class RaftSender implements WriteSender {
                     FailureException.noLeader("the leader " + leader + " is not a member that this node knows"));
         }
         metrics.forwarding(writes.size());
-        return transport
-                .ask(leader, PeerRequest.Kind.PROPOSE, ProposalCodec.encode(new Proposal(0, writes)), deadline)
-                .thenApply(response -> outcomes(response, writes.size()))
+        CompletableFuture<PeerResponse> sent = transport.ask(
+                leader, PeerRequest.Kind.PROPOSE, ProposalCodec.encode(new Proposal(0, writes)), deadline);
+        progress.follow(leader, sent);
+        return sent.thenApply(response -> outcomes(response, writes.size()))
                 .whenComplete((outcomes, failure) -> metrics.forwarded(writes.size(), failure));
     }
 

@@ -62,7 +62,7 @@ public final class WriteQueue {
     private SendWindow window = new SendWindow(null, false);
 
     /** When a batch last got its outcomes, by {@link Scheduler#nanoTime}. */
-    private long movedAt;
+    private long completedAt;
 
     private boolean isSendScheduled;
     private boolean isRetryScheduled;
@@ -90,7 +90,7 @@ public final class WriteQueue {
         this.metrics = metrics;
         this.backlog = new Backlog(maxWrites, maxBytes);
         this.maxBytes = maxBytes;
-        this.movedAt = scheduler.nanoTime();
+        this.completedAt = scheduler.nanoTime();
         this.leaderTimeout = electionTimeout.multipliedBy(ELECTIONS);
     }
 
@@ -227,7 +227,7 @@ public final class WriteQueue {
     private Batch takeBatch() {
         Batch batch = maySend() ? backlog.take() : new Batch();
         batch.forEach(write -> {
-            write.postpone(movedAt);
+            write.postpone(movedAt());
             write.sentTo = window;
         });
         if (!batch.isEmpty()) {
@@ -251,7 +251,7 @@ public final class WriteQueue {
     private void completed(Batch batch, SendWindow to, long nanos, Runnable next) {
         boolean lingers;
         synchronized (this) {
-            movedAt = scheduler.nanoTime();
+            completedAt = scheduler.nanoTime();
             batch.forEach(backlog::release);
             lingers = to.completed(batch, backlog.waiting());
         }
@@ -310,7 +310,7 @@ public final class WriteQueue {
     /** @param refusal why no leader takes the write; null if one does */
     private void waitForLeader(PendingWrite write, @Nullable FailureException refusal) {
         if (refusal != null) {
-            write.postpone(movedAt);
+            write.postpone(movedAt());
             write.refusal = refusal;
             write.leaderDeadline = write.leaderDeadline != null
                     ? write.leaderDeadline
@@ -367,7 +367,7 @@ public final class WriteQueue {
         SendWindow to = write.sentTo;
         BooleanSupplier mayBeAlive = write.mayBeAlive;
         if (to == null || to.isLocal) {
-            write.postpone(movedAt);
+            write.postpone(movedAt());
         } else if (mayBeAlive == null) {
             write.deadline = write.deadline.latest();
         }
@@ -375,6 +375,12 @@ public final class WriteQueue {
             write.deadline = write.deadline.postponedFor(RENEWAL_CHECK);
         }
         return write.deadline;
+    }
+
+    /** When the queue last moved: a batch got its outcomes, or the leader advanced within a long entry. */
+    private long movedAt() {
+        long advancedAt = sender.advancedAt();
+        return advancedAt - completedAt > 0 ? advancedAt : completedAt;
     }
 
     /** Whether the leader that has a write, or will get it in its turn, still leads. */

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.write;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
@@ -25,6 +26,9 @@ public interface WriteSender extends Proposer {
 
     /** The leader, as far as this node knows; null when it knows none. */
     @Nullable Address leader();
+
+    /** When the leader was last known to advance within a long entry, by {@link Scheduler#nanoTime}. */
+    long advancedAt();
 
     /**
      * Appends writes to this node's log, as one entry. Completes when they are applied or this node stops leading.

@@ -102,6 +102,7 @@ class LogApplierTest {
                         new DiskHealth(SystemScheduler.INSTANCE),
                         new Metrics()),
                 leadership,
+                index -> {},
                 () -> {},
                 fatal,
                 new WriteMetrics(new Metrics()));

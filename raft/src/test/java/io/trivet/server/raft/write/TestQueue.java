@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** A write queue on a clock that the test moves. The test ends each batch that is sent, and says which node leads. */
 public final class TestQueue implements WriteSender, AutoCloseable {
@@ -40,6 +41,9 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     Address leader;
     BooleanSupplier mayAppend = leadership::isEstablished;
     Error thrownBySender;
+
+    private final long createdAt = clock.nanoTime();
+    LongSupplier advancedAt = () -> createdAt;
 
     /** An entry, or a message to another leader. */
     public record Sent(Address to, List<Write> writes, Deadline deadline, CompletableFuture<List<Outcome>> outcomes) {
@@ -118,6 +122,11 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     @Override
     public Address leader() {
         return leader;
+    }
+
+    @Override
+    public long advancedAt() {
+        return advancedAt.getAsLong();
     }
 
     @Override

@@ -45,10 +45,7 @@ public final class WatchService implements AutoCloseable {
     /** When {@link #checkLeader} ran last. Used by its thread alone. */
     private long checkedAt;
 
-    /** {@link Store#longEntryProgress} at that time. */
-    private long longEntryProgress;
-
-    /** Since when this node could have confirmed a leader: it was neither paused, as by SIGSTOP, nor busy with one long entry. */
+    /** Since when this node could have confirmed a leader: it was not paused, as by SIGSTOP. */
     private volatile long awakeSince;
 
     /**
@@ -192,11 +189,9 @@ public final class WatchService implements AutoCloseable {
      */
     private void checkLeader() {
         long now = scheduler.nanoTime();
-        long progress = store.longEntryProgress();
-        if (now - checkedAt > 2 * CHECK_INTERVAL.toNanos() || progress > longEntryProgress) {
+        if (now - checkedAt > 2 * CHECK_INTERVAL.toNanos()) {
             awakeSince = now;
         }
-        longEntryProgress = progress;
         checkedAt = now;
         open.forEach((watch, terms) -> {
             if (lacksLeader(terms)) {
@@ -210,9 +205,9 @@ public final class WatchService implements AutoCloseable {
         if (leaderTimeout == null) {
             return false;
         }
-        Duration staleness = access.staleness();
-        return staleness != null
-                && staleness.compareTo(leaderTimeout) > 0
+        Duration silence = access.timeWithoutContact();
+        return silence != null
+                && silence.compareTo(leaderTimeout) > 0
                 && scheduler.nanoTime() - awakeSince > leaderTimeout.toNanos();
     }
 

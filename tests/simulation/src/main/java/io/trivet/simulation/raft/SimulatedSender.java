@@ -37,6 +37,7 @@ final class SimulatedSender implements WriteSender {
     private final ClusterClock clock;
     private final LongSupplier wallMillis;
     private final Executor appendThread;
+    private final long createdAt;
     private final TreeMap<Long, Appended> appended = new TreeMap<>();
 
     SimulatedSender(
@@ -55,6 +56,7 @@ final class SimulatedSender implements WriteSender {
         this.clock = clock;
         this.wallMillis = wallMillis;
         this.appendThread = scheduler.thread("raft-append");
+        this.createdAt = scheduler.nanoTime();
     }
 
     @Override
@@ -66,6 +68,12 @@ final class SimulatedSender implements WriteSender {
     public @Nullable Address leader() {
         RaftMember leader = member.leader();
         return leader == null ? null : leader.address();
+    }
+
+    /** No simulated entry takes time. */
+    @Override
+    public long advancedAt() {
+        return createdAt;
     }
 
     /** As in JRaft, another thread appends the entry, and the member may have stopped leading by then. */
