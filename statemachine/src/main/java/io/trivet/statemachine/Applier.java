@@ -16,7 +16,7 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.expiry.LockWaiters;
-import io.trivet.statemachine.list.RangeCounts;
+import io.trivet.statemachine.list.AppliedOrders;
 import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
@@ -53,15 +53,23 @@ final class Applier {
     private final Database database;
     private final CurrentRecords latest;
     private final PublishedState published;
-    private final RangeCounts counts;
+    private final LongConsumer invalidateBefore;
+    private final AppliedOrders orders;
     private final KeptOutcomes outcomes;
     private final Leases leases;
     private final LockWaiters waiters;
     private final Tokens tokens;
     private volatile @Nullable Throwable failure;
 
-    Applier(Database database, CurrentRecords latest, PublishedState published, Leases leases, RangeCounts counts) {
-        this.counts = counts;
+    /** @param invalidateBefore receives the index of an entry that changes records without writing history, before it is visible */
+    Applier(
+            Database database,
+            CurrentRecords latest,
+            PublishedState published,
+            Leases leases,
+            LongConsumer invalidateBefore) {
+        this.invalidateBefore = invalidateBefore;
+        this.orders = new AppliedOrders(database);
         this.leases = leases;
         this.database = database;
         this.latest = latest;
@@ -120,7 +128,7 @@ final class Applier {
     }
 
     private ApplyBatch batch(LongConsumer progress) {
-        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, progress);
+        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, orders, progress);
     }
 
     /** See {@link LockWaiters#count}. */
@@ -439,7 +447,7 @@ final class Applier {
         Outcome outcome = step.apply(migrate, entry.index());
         pending.advance(entry.index(), entry.term());
         if (step.replacesRecords()) {
-            counts.invalidateBefore(entry.index());
+            invalidateBefore.accept(entry.index());
             published.publish(
                     published.state().withCompactedRevision(pending.state().compactedRevision()));
         }

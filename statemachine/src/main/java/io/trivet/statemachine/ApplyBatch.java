@@ -14,12 +14,14 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.Proposal;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.expiry.LockIndex;
 import io.trivet.statemachine.expiry.LockWaiters;
+import io.trivet.statemachine.list.AppliedOrders;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -72,6 +74,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final LongValues values;
     private final Locking locking;
     private final Tokens tokens;
+    private final AppliedOrders orders;
     private final LongConsumer progress;
     private final Map<KeyBytes, Row> changed = new HashMap<>();
     private final Map<KeyBytes, Row> lookedUp = new HashMap<>();
@@ -120,10 +123,12 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             Leases leases,
             LockWaiters waiters,
             Tokens tokens,
+            AppliedOrders orders,
             LongConsumer progress) {
         this.progress = progress;
         this.outcomes = outcomes;
         this.tokens = tokens;
+        this.orders = orders;
         this.leases = leases;
         this.locking = new Locking(this, waiters);
         this.database = database;
@@ -432,6 +437,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             batch.put(Family.LATEST, key, row);
         }
         leases.replaced(batch, key, previous, row);
+        orders.replaced(key, previous, row);
         if (level >= Level.LOCK_INDEX) {
             LockIndex.replaced(batch, key, previous, row);
         }
@@ -494,6 +500,12 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         try (View view = database.view()) {
             return Lister.list(view, RangeCounts.none(), leases.time(), request);
         }
+    }
+
+    /** Requires {@link #isWritten}. */
+    @Override
+    public AppliedOrders.@Nullable Found firstCreated(KeyRange range, RangeFilter filter, int max) {
+        return orders.first(range, filter, max, this::reportProgress);
     }
 
     /** The stored outcome of an earlier write with this idempotency key; null when there is none. */

@@ -4,6 +4,7 @@ import io.trivet.statemachine.cache.ValueRef;
 import io.trivet.statemachine.changes.ChangeReader;
 import io.trivet.statemachine.changes.ChangesRequest;
 import io.trivet.statemachine.changes.ChangesResult;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.list.LastChangeScan;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
@@ -44,6 +45,11 @@ public final class HeldView implements AutoCloseable {
     /** Lists like {@link #list}, but long values may be left {@link ListResult.Unread}, for {@link #readValues}. */
     public ListResult outline(ListRequest request) {
         return orNow(ifHeld(live -> Lister.outline(view, live.counts(), request)), request);
+    }
+
+    /** Lists like {@link #outline} for a sort, and may leave out records that its filter would not select. */
+    public ListResult outline(ListRequest request, RangeFilter filter) {
+        return orNow(ifHeld(live -> Lister.outline(view, live.counts(), live.orders(), request, filter)), request);
     }
 
     /** Lists like {@link #list}, but all records are {@link ListResult.Item}s. */

@@ -4,6 +4,7 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.StoreDisk;
 import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.list.RangeCounts;
+import io.trivet.statemachine.list.ViewedOrders;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
@@ -23,6 +24,7 @@ record OpenStore(
         Applier applier,
         Reader reader,
         RangeCounts counts,
+        ViewedOrders orders,
         GarbageCollector collector,
         TableMerger merger) {
 
@@ -70,7 +72,11 @@ record OpenStore(
         published.publishRare(database);
         CurrentRecords latest = new CurrentRecords(database, rows);
         RangeCounts counts = new RangeCounts();
-        Applier applier = new Applier(database, latest, published, leases, counts);
+        ViewedOrders orders = new ViewedOrders();
+        Applier applier = new Applier(database, latest, published, leases, index -> {
+            counts.invalidateBefore(index);
+            orders.invalidateBefore(index);
+        });
         applier.finishInterrupted();
         return new OpenStore(
                 database,
@@ -78,6 +84,7 @@ record OpenStore(
                 applier,
                 new Reader(database, latest, published),
                 counts,
+                orders,
                 new GarbageCollector(database, options),
                 new TableMerger(database));
     }

@@ -14,6 +14,7 @@ import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
 import io.trivet.statemachine.list.RangeCounts;
+import io.trivet.statemachine.list.ViewedOrders;
 import io.trivet.statemachine.locks.LockList;
 import io.trivet.statemachine.locks.LockLister;
 import io.trivet.statemachine.locks.LockQuery;
@@ -38,14 +39,16 @@ public final class StoreView {
     private final View view;
     private final PublishedState published;
     private final RangeCounts counts;
+    private final ViewedOrders orders;
     private final ClusterTime time;
     private final LongConsumer progress;
 
-    StoreView(View view, PublishedState published, RangeCounts counts, LongConsumer progress) {
+    StoreView(View view, PublishedState published, RangeCounts counts, ViewedOrders orders, LongConsumer progress) {
         this.progress = progress;
         this.view = view;
         this.published = published;
         this.counts = counts;
+        this.orders = orders;
         this.time = published.time();
     }
 
@@ -75,8 +78,8 @@ public final class StoreView {
     }
 
     private TransactionRun reading() {
-        return new TransactionRun(
-                new ViewedRecords(view, time), Meta.state(view).revision());
+        StoreState state = Meta.state(view);
+        return new TransactionRun(new ViewedRecords(view, state, time, orders), state.revision());
     }
 
     /** Lists locks with their holders and waiters. Examines no more candidates than the query allows. */
@@ -150,7 +153,7 @@ public final class StoreView {
 
     /** Returns this view with a callback, to which {@link #digest} and {@link #audit} report the bytes read so far. */
     public StoreView withProgress(LongConsumer read) {
-        return new StoreView(view, published, counts, read);
+        return new StoreView(view, published, counts, orders, read);
     }
 
     /** SHA-256 over all rows of all families: equal stores have equal digests. Reads everything. */

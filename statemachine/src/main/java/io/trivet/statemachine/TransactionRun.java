@@ -8,8 +8,11 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.expiry.Leases;
+import io.trivet.statemachine.list.AppliedOrders;
+import io.trivet.statemachine.list.CreationOrder;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -28,6 +31,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -88,6 +92,12 @@ final class TransactionRun {
 
         /** Lists records as they were before the transaction. */
         ListResult list(ListRequest request);
+
+        /**
+         * Finds up to {@code max} keys for a filter that a {@link CreationOrder} serves, as they were before the transaction.
+         * Returns null if the range has to be scanned.
+         */
+        AppliedOrders.@Nullable Found firstCreated(KeyRange range, RangeFilter filter, int max);
 
         /** Called for each row of a range, as a long transaction must not be taken for a stalled one. */
         default void reportProgress() {}
@@ -504,19 +514,20 @@ final class TransactionRun {
 
     private OperationResult select(Operation.Select select) {
         FilteredRecords filtered = new FilteredRecords(select.filter());
+        Visitor selects = (key, row) -> {
+            boolean needsValue = filtered.detail() == Detail.RECORD;
+            read(key, row, needsValue);
+            if (filtered.detail() == Detail.COUNT) {
+                filtered.addCount(1);
+            } else {
+                filtered.add(key, records.withCurrentExpiry(record(row, needsValue)));
+            }
+            return true;
+        };
         if (select.revision() > 0) {
             selectPast(select, filtered);
-        } else {
-            walk(select.range(), filtered.isReverse(), (key, row) -> {
-                boolean needsValue = filtered.detail() == Detail.RECORD;
-                read(key, row, needsValue);
-                if (filtered.detail() == Detail.COUNT) {
-                    filtered.countOne();
-                } else {
-                    filtered.add(key, records.withCurrentExpiry(record(row, needsValue)));
-                }
-                return true;
-            });
+        } else if (!selectFirstCreated(select, filtered, selects)) {
+            walk(select.range(), filtered.isReverse(), selects);
         }
         List<Item> items = new ArrayList<>();
         for (ListResult.Item item : filtered.items()) {
@@ -524,6 +535,44 @@ final class TransactionRun {
             items.add(new Item(item.key(), item.record()));
         }
         return new OperationResult.Selected(items, filtered.count(), filtered.hasMore());
+    }
+
+    /**
+     * Visits only this transaction's changes and the first stored records, if an order tells that no other can be selected. The
+     * others count as if they were walked, also toward the read limit. Returns false if they have to be walked.
+     */
+    private boolean selectFirstCreated(Operation.Select select, FilteredRecords filtered, Visitor visitor) {
+        if (!CreationOrder.serves(select.range(), select.filter())
+                || !sweeps.all().isEmpty()) {
+            return false;
+        }
+        Collection<KeyDraft> own = drafts(select.range()).values();
+        // The second record shows that there are more.
+        AppliedOrders.Found found = records.firstCreated(select.range(), select.filter(), 2 + own.size());
+        if (found == null) {
+            return false;
+        }
+        boolean withValues = !select.filter().keysOnly();
+        long others = found.first().count();
+        long bytes = others * ROW_BYTES + found.bytes();
+        for (KeyDraft draft : own) {
+            visit(draft, visitor);
+            if (draft.before != null) {
+                others--;
+                bytes -= cost(draft.key, draft.before, withValues);
+            }
+        }
+        for (byte[] key : found.first().keys()) {
+            if (!changed.containsKey(key)) {
+                byte[] row = Objects.requireNonNull(records.currentRow(key));
+                visitor.visit(key, row);
+                others--;
+                bytes -= cost(key, row, withValues);
+            }
+        }
+        read(Math.max(0, bytes));
+        filtered.addCount(others);
+        return true;
     }
 
     private void selectPast(Operation.Select select, FilteredRecords filtered) {
@@ -546,7 +595,11 @@ final class TransactionRun {
 
     /** Counts a row toward the read limit. A value that is stored apart counts only if it is read. */
     private void read(byte[] key, byte[] row, boolean withValue) {
-        read(ROW_BYTES + key.length + (withValue ? RecordCodec.wholeBytes(row) : row.length));
+        read(cost(key, row, withValue));
+    }
+
+    private static int cost(byte[] key, byte[] row, boolean withValue) {
+        return ROW_BYTES + key.length + (withValue ? RecordCodec.wholeBytes(row) : row.length);
     }
 
     private void read(long bytes) {
@@ -643,9 +696,7 @@ final class TransactionRun {
         if (range.isEmpty()) {
             return;
         }
-        var own = range.end() == null
-                ? changed.tailMap(range.start(), true)
-                : changed.subMap(range.start(), true, range.end(), false);
+        var own = drafts(range);
         var ours = (reverse ? own.descendingMap() : own).values().iterator();
         KeyDraft[] next = {ours.hasNext() ? ours.next() : null};
         boolean continues = walkUnswept(range, reverse, (key, row) -> {
@@ -669,6 +720,13 @@ final class TransactionRun {
             next[0] = ours.hasNext() ? ours.next() : null;
             continues = visit(mine, visitor);
         }
+    }
+
+    /** This transaction's changes within a range, which must not be empty. */
+    private NavigableMap<byte[], KeyDraft> drafts(KeyRange range) {
+        return range.end() == null
+                ? changed.tailMap(range.start(), true)
+                : changed.subMap(range.start(), true, range.end(), false);
     }
 
     private boolean visit(KeyDraft mine, Visitor visitor) {

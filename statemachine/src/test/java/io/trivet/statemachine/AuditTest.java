@@ -14,7 +14,6 @@ import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.expiry.Leases;
-import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -59,7 +58,7 @@ class AuditTest {
                         latest,
                         new PublishedState(Meta.open(database), Membership.NONE, Level.OLDEST, ClusterTime.ZERO),
                         new Leases(database),
-                        new RangeCounts())
+                        index -> {})
                 .apply(entries, entry -> true, index -> {});
     }
 

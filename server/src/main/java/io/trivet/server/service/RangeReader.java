@@ -149,7 +149,9 @@ public final class RangeReader implements AutoCloseable {
                     range,
                     filter,
                     revision,
-                    request -> page(filter.target() == Target.VALUE ? view::list : view::outline, request));
+                    request -> page(
+                            filter.target() == Target.VALUE ? view::list : next -> view.outline(next, filter),
+                            request));
             known = sort.count();
         }
         boolean isFirst = read == 0;

@@ -130,9 +130,9 @@ public final class FilteredRecords {
         count += page.count() - page.entries().size();
     }
 
-    /** Counts the next record without keeping it; see {@link #detail}. */
-    public void countOne() {
-        count++;
+    /** Counts records that it need not see; see {@link #detail}. */
+    public void addCount(long records) {
+        count += records;
     }
 
     public void add(byte[] key, KeyRecord record) {

@@ -1,6 +1,7 @@
 package io.trivet.statemachine.list;
 
 import io.trivet.statemachine.command.KeyRange;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
@@ -12,6 +13,7 @@ import io.trivet.statemachine.list.ListResult.Row;
 import io.trivet.statemachine.list.ListResult.Unread;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
@@ -21,6 +23,7 @@ import io.trivet.statemachine.storage.StoreState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -67,25 +70,49 @@ public final class Lister {
 
     /** Lists records as {@link Row}s. */
     public static ListResult rows(View view, RangeCounts counts, ListRequest request) {
+        return list(view, counts, request, asRow(view, request));
+    }
+
+    private static Decoder asRow(View view, ListRequest request) {
         LongValues values = new LongValues(view);
         Function<byte[], RecordFields> fields = request.detail() == Detail.RECORD
                 ? values::fields
                 : row -> RecordCodec.fields(row).withoutValue();
-        return list(view, counts, request, (key, row) -> new Row(key, fields.apply(row)));
+        return (key, row) -> new Row(key, fields.apply(row));
     }
 
     /** Lists like {@link #rows}, with the same pages, but a record whose value is stored apart is {@link Unread}. */
     public static ListResult outline(View view, RangeCounts counts, ListRequest request) {
+        return list(view, counts, request, asOutline(view, request));
+    }
+
+    private static Decoder asOutline(View view, ListRequest request) {
         if (request.detail() != Detail.RECORD) {
-            return rows(view, counts, request);
+            return asRow(view, request);
         }
-        return list(
-                view,
-                counts,
-                request,
-                (key, row) -> RecordCodec.isValueApart(row)
-                        ? new Unread(key, RecordCodec.fields(row), LongValues.ref(row))
-                        : new Row(key, RecordCodec.fields(row)));
+        return (key, row) -> RecordCodec.isValueApart(row)
+                ? new Unread(key, RecordCodec.fields(row), LongValues.ref(row))
+                : new Row(key, RecordCodec.fields(row));
+    }
+
+    /**
+     * Lists like {@link #outline} for a sort. If an order can serve the filter, the only page counts all records, but has only
+     * the selected one, and the next one to show that there are more.
+     */
+    public static ListResult outline(
+            View view, RangeCounts counts, ViewedOrders orders, ListRequest request, RangeFilter filter) {
+        if (request.revision() == 0 && CreationOrder.serves(request.range(), filter)) {
+            StoreState state = Meta.state(view);
+            CreationOrder.First first = orders.first(view, state, request.range(), filter, 2);
+            if (first != null) {
+                Decoder decoder = asOutline(view, request);
+                List<Entry> entries = first.keys().stream()
+                        .<Entry>map(key -> decoder.decode(key, Objects.requireNonNull(view.get(Family.LATEST, key))))
+                        .toList();
+                return new ListResult.Page(state.revision(), state.revision(), entries, first.count(), null);
+            }
+        }
+        return outline(view, counts, request);
     }
 
     private static ListResult list(View view, RangeCounts counts, ListRequest request, Decoder decoder) {
