@@ -11,9 +11,11 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -272,6 +274,25 @@ public final class DatabaseFiles {
         }
         if (newest.size() >= MERGED_NEW_TABLES) {
             merge(family, newest, 0);
+        }
+    }
+
+    /**
+     * The uncompressed size of the index of each table of a family, by {@link SstFileMetaData#fileName}. May read from every
+     * table. Empty if that has failed.
+     */
+    Map<String, Long> indexBytes(Family family) {
+        try {
+            return rocks.getPropertiesOfAllTables(database.family(family)).entrySet().stream()
+                    .collect(Collectors.toMap(
+                            table -> "/" + Path.of(table.getKey()).getFileName(),
+                            table -> table.getValue().getIndexSize()));
+        } catch (RocksDBException e) {
+            if (Database.failed("read the tables of " + database.directory(), e)
+                    instanceof CorruptException corruption) {
+                throw corruption;
+            }
+            return Map.of(); // a failing disk is detected when data is written
         }
     }
 

@@ -31,6 +31,12 @@ final class RocksOptions {
 
     private static final int INDEX_PIECE_BYTES = 4 << 10;
 
+    /**
+     * An index has only one in this many keys in full, and the others without the prefix that they share with the previous
+     * one. Long keys take a block each, so an index of whole keys would be as large as its table.
+     */
+    private static final int INDEX_RESTART_INTERVAL = 16;
+
     /** By default RocksDB caches open files in 64 shards, with at least one file in each whatever the limit. */
     private static final int FILES_PER_SHARD = 8;
 
@@ -143,7 +149,11 @@ final class RocksOptions {
     }
 
     private ColumnFamilyOptions family(BlockBasedTableConfig tables) {
-        return natives.keep(new ColumnFamilyOptions())
+        // A table's index is in memory, uncompressed, until the table is written. So it must count toward the table's
+        // size.
+        Properties withoutSetter = new Properties();
+        withoutSetter.setProperty("target_file_size_is_upper_bound", "true");
+        return natives.keep(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(withoutSetter))
                 .setWriteBufferSize(options.writeBufferBytes())
                 .setMaxWriteBufferNumber(2)
                 .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
@@ -155,6 +165,7 @@ final class RocksOptions {
     private BlockBasedTableConfig tables() {
         return new BlockBasedTableConfig()
                 .setBlockCache(cache)
+                .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
@@ -163,7 +174,8 @@ final class RocksOptions {
     /**
      * Table options for point lookups among any number of keys. The index and the filter of a table file are
      * partitioned into block-sized pieces, and a lookup needs one of each. Unpartitioned, they take most of a megabyte,
-     * and with ten million keys the cache holds few of them.
+     * and with ten million keys the cache holds few of them. No pieces are pinned, as those of long keys would not fit
+     * into the cache.
      */
     private BlockBasedTableConfig lookedUpTables() {
         return tables().setFilterPolicy(bloom)
@@ -171,6 +183,7 @@ final class RocksOptions {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setMetadataBlockSize(INDEX_PIECE_BYTES)
+                .setPinL0FilterAndIndexBlocksInCache(false)
                 .setPinTopLevelIndexAndFilter(true);
     }
 }

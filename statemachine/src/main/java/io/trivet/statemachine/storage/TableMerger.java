@@ -4,6 +4,7 @@ import io.trivet.statemachine.command.CorruptException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.rocksdb.LevelMetaData;
 import org.rocksdb.SstFileMetaData;
 
@@ -19,7 +20,10 @@ import org.rocksdb.SstFileMetaData;
 public final class TableMerger {
     private static final int MIN_TABLES = 8;
 
-    /** A merged table is merged again with the next small ones, until it has this size. */
+    /**
+     * A merged table is merged again with the next small ones, until it has this size. Its index counts uncompressed: RocksDB
+     * holds several copies of that in memory, and long keys may make it a hundred times as large as the file.
+     */
     private static final long MAX_BYTES = 8 << 20;
 
     /** A merge cannot be canceled, and closing the store waits for it. */
@@ -56,7 +60,12 @@ public final class TableMerger {
         }
         List<LevelMetaData> levels = files.levels(family);
         for (LevelMetaData level : levels.subList(1, levels.size())) { // RocksDB empties level 0 by itself
-            List<SstFileMetaData> run = smallRun(level.files());
+            if (smallRun(level.files(), SstFileMetaData::size).isEmpty()) { // spares reading the tables
+                continue;
+            }
+            Map<String, Long> indexes = files.indexBytes(family);
+            List<SstFileMetaData> run =
+                    smallRun(level.files(), table -> table.size() + indexes.getOrDefault(table.fileName(), MAX_BYTES));
             if (!run.isEmpty()) {
                 long bytes = run.stream().mapToLong(SstFileMetaData::size).sum();
                 return bytes < files.spareBytes() && files.merge(family, run, level.level()) ? run.size() : 0;
@@ -67,21 +76,20 @@ public final class TableMerger {
     }
 
     /** Finds the first run of adjacent tables that fit into one; empty if no run is long enough. */
-    private static List<SstFileMetaData> smallRun(List<SstFileMetaData> tables) {
+    private static List<SstFileMetaData> smallRun(List<SstFileMetaData> tables, ToLongFunction<SstFileMetaData> size) {
         for (int first = 0; first < tables.size(); first++) {
             int limit = Math.min(tables.size(), first + MAX_TABLES);
             int end = first;
-            for (long left = MAX_BYTES; end < limit && fits(tables.get(end), left); end++) {
-                left -= tables.get(end).size();
+            for (long left = MAX_BYTES; end < limit && !tables.get(end).beingCompacted(); end++) {
+                left -= size.applyAsLong(tables.get(end));
+                if (left < 0) {
+                    break;
+                }
             }
             if (end - first >= MIN_TABLES) {
                 return tables.subList(first, end);
             }
         }
         return List.of();
-    }
-
-    private static boolean fits(SstFileMetaData table, long bytes) {
-        return table.size() <= bytes && !table.beingCompacted();
     }
 }

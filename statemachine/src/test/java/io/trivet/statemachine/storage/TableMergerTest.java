@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.testing.Poll;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -62,6 +63,28 @@ class TableMergerTest {
         mergeAll();
 
         assertTrue(tables().size() <= 6 && tables().contains(large), tables()::toString);
+    }
+
+    /** A merge holds several copies of all indexes in memory. */
+    @Test
+    @Tag("gate")
+    void when_smallTablesHaveLargeIndexes_then_theyAreNotMerged() {
+        for (int table = 0; table < 12; table++) {
+            try (Batch batch = database.batch()) {
+                for (int row = 0; row < 50; row++) {
+                    byte[] key = ByteBuffer.allocate(32_000)
+                            .putInt(31_996, table * 50 + row)
+                            .array();
+                    batch.put(Family.LATEST, key, new byte[0]);
+                }
+                database.write(batch);
+            }
+            flush(Family.CHANGES, new byte[] {1}, new byte[0]);
+            Poll.until(
+                    () -> database.files().levels(Family.LATEST).get(0).files().size() < 4);
+        }
+
+        assertEquals(0, merger.step());
     }
 
     @Test
