@@ -11,7 +11,7 @@ public final class ReadJoinsRound {
     static void join(
             @Advice.This Object barrier,
             @Advice.FieldValue("waiting") List<Object> waiting,
-            @Advice.Argument(2) List<Object> served) {
+            @Advice.Argument(3) List<Object> served) {
         joinAll(barrier, waiting, served);
     }
 
