@@ -22,7 +22,6 @@ import io.undertow.server.protocol.http.HttpContinue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.XnioExecutor;
@@ -82,8 +81,8 @@ final class BodyReception implements IoCallback {
 
     private XnioExecutor.@Nullable Key quietTimer;
 
-    /** The latest wait, so that the completion of an abandoned one is ignored. */
-    private @Nullable CompletableFuture<Boolean> wait;
+    /** Numbers the waits, so that the completion of an abandoned one is ignored. */
+    private int waits;
 
     /** Whether the last byte has arrived, which can happen in any state. */
     private boolean isWhole;
@@ -210,13 +209,12 @@ final class BodyReception implements IoCallback {
             return;
         }
         enter(State.WAITING);
-        CompletableFuture<Boolean> reserved = memory.reserve(length);
-        wait = reserved;
-        reserved.thenAcceptAsync(isGranted -> waitEnded(reserved, isGranted), exchange.getIoThread());
+        int wait = ++waits;
+        memory.reserve(length).thenAcceptAsync(isGranted -> waitEnded(wait, isGranted), exchange.getIoThread());
     }
 
-    private void waitEnded(CompletableFuture<Boolean> ended, boolean isGranted) {
-        if (!ended.equals(wait) || state != State.WAITING) {
+    private void waitEnded(int wait, boolean isGranted) {
+        if (wait != waits || state != State.WAITING) {
             return;
         } else if (isGranted) {
             probeEnd = mayPause && memory.holdsUpOthers() ? size + FlowLimits.STREAM_WINDOW_BYTES : 0;
@@ -230,11 +228,11 @@ final class BodyReception implements IoCallback {
     }
 
     private void enter(State next) {
-        boolean waits = next == State.WAITING;
-        if (waits != (state == State.WAITING)) {
-            RequestLoad.endPhase(exchange, waits ? Wait.CLIENT : Wait.MEMORY);
+        boolean isWaiting = next == State.WAITING;
+        if (isWaiting != (state == State.WAITING)) {
+            RequestLoad.endPhase(exchange, isWaiting ? Wait.CLIENT : Wait.MEMORY);
             if (http2 != null && expected > FlowLimits.NARROW_WINDOW_BYTES) {
-                http2.countWaitingBodies(waits ? 1 : -1);
+                http2.countWaitingBodies(isWaiting ? 1 : -1);
             }
         }
         state = next;
