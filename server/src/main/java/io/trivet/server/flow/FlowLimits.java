@@ -34,8 +34,17 @@ public final class FlowLimits {
 
     public static final int CONNECTION_BYTES = 4 << 10;
 
-    /** The memory of a watch without its keys. */
-    public static final int WATCH_BYTES = 1_500;
+    /** The memory of a watch of one key, prefix or range, without its bytes. */
+    private static final int WATCH_BYTES = 1_500;
+
+    /** The memory of each further key or prefix of a watch: in its own set, in the index of all watches, and as a range. */
+    private static final int WATCHED_KEY_BYTES = 400;
+
+    /** A watch holds its keys twice: as the client sent them, and in the form used for matching. */
+    private static final int WATCHED_KEY_COPIES = 2;
+
+    /** The memory of a stream's message without its bytes, until its response is sent. A renewal in flight takes most. */
+    private static final int MESSAGE_BYTES = 1_500;
 
     /** The memory overhead of each key of a sorted range. */
     public static final int SORTED_KEY_BYTES = 24;
@@ -131,6 +140,21 @@ public final class FlowLimits {
      */
     public static long headBytes(int length) {
         return Math.max(0, (long) HEAD_COPIES * length - REQUEST_BYTES);
+    }
+
+    /** Returns the memory of a watch of this number of keys, prefixes and ranges, whose bounds have this total length. */
+    public static long watchBytes(int keys, long boundBytes) {
+        return WATCH_BYTES + (keys - 1L) * WATCHED_KEY_BYTES + WATCHED_KEY_COPIES * boundBytes;
+    }
+
+    /** Returns the memory of a stream's message of this length, until its response is sent. */
+    public static long messageBytes(int length) {
+        return MESSAGE_BYTES + (long) BODY_COPIES * length;
+    }
+
+    /** Returns the memory of the ranges for prefixes of this total length, each of which has two bounds. */
+    public static long rangeBytes(long prefixBytes) {
+        return 2 * prefixBytes;
     }
 
     /** Returns the memory of a decoded transaction with this number of comparisons and operations. */

@@ -146,7 +146,7 @@ class RequestMemoryTest implements RequestMemory.Client {
     @Test
     void when_theDefaultHeapHasAllItsWatchStreams_then_thePoolsMakeRoomForThem() {
         long usual = memory.responses().limit();
-        long watch = FlowLimits.WATCH_BYTES + 4 * 100; // with a key of 100 bytes
+        long watch = FlowLimits.watchBytes(1, 2 * 100); // with a key of 100 bytes
         for (int i = 0; i < 50_000; i++) {
             assertTrue(request().tryStay() && memory.lasting().tryTakeSpare(watch));
         }

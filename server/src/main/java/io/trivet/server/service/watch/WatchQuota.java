@@ -6,9 +6,6 @@ import io.trivet.server.flow.FlowLimits;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
-    /** A watch holds its keys twice: as the client sent them, and in the form used for matching. */
-    private static final int COPIES_OF_KEYS = 2;
-
     private final int maxWatches;
     private final int maxOwned;
 
@@ -44,7 +41,7 @@ public final class WatchQuota {
     }
 
     private static long bytes(WatchedKeys keys) {
-        return FlowLimits.WATCH_BYTES + COPIES_OF_KEYS * keys.bytes();
+        return FlowLimits.watchBytes(keys.count(), keys.bytes());
     }
 
     private static FailureException overloaded(String detail) {

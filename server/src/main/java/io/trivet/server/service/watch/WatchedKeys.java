@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,11 +45,18 @@ public record WatchedKeys(
         return false;
     }
 
-    /** The total length of the bounds of these keys' ranges. */
+    /** The number of keys, prefixes and ranges. */
+    int count() {
+        return keys.size() + prefixes.size() + (range == null ? 0 : 1);
+    }
+
+    /** The total length of their bounds, even where they overlap. */
     long bytes() {
-        return ranges().stream()
-                .mapToLong(one -> one.start().length + (one.end() == null ? 0 : one.end().length))
-                .sum();
+        long ofRange = range == null ? 0 : range.start().length + (range.end() == null ? 0 : range.end().length);
+        return ofRange
+                + Stream.concat(keys.stream(), prefixes.stream())
+                        .mapToLong(key -> 2L * key.remaining())
+                        .sum();
     }
 
     boolean isInRange(byte[] key) {
