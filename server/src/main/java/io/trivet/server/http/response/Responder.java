@@ -137,6 +137,9 @@ public final class Responder {
             exchange.setResponseContentLength(body.length());
         }
         if (exchange.getRequestMethod().equals(Methods.HEAD)) {
+            if (body instanceof Body.InParts unsent) {
+                unsent.executor().execute(unsent.parts()::close);
+            }
             exchange.endExchange();
         } else if (body instanceof Body.Whole whole && (isHttp2 || !isTiny(whole))) {
             putTrailers(exchange, whole.trailers());
