@@ -93,9 +93,10 @@ public final class Internals {
         return true;
     }
 
-    /** Frees the buffer for decoding headers, which would stay as large as the longest one. */
+    /** Frees what the decoder keeps of a block of headers: its buffer, which never shrinks, and the parser with the headers. */
     public static void trimHeaderBuffer(Http2Channel connection) {
         ((StringBuilder) HEADER_BUFFER.get(connection.getDecoder())).trimToSize();
+        connection.getDecoder().setHeaderEmitter(null); // each block sets its own
     }
 
     /** The header of a parsed frame. A block of headers counts as one HEADERS frame. */

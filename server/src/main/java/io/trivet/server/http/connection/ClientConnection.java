@@ -16,6 +16,7 @@ import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.server.protocol.http2.Http2ReceiveListener;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
@@ -203,7 +204,14 @@ public final class ClientConnection {
      * stream is reset (RFC 9113, 8.1).
      */
     private void endRequest(int stream) {
-        IoThreads.after(channel.getIoThread(), bodyTimeout, () -> reset(stream, Http2Channel.ERROR_NO_ERROR));
+        // The timer must not keep a closed connection, whose streams and buffers are no longer counted.
+        WeakReference<ClientConnection> self = new WeakReference<>(this);
+        IoThreads.after(channel.getIoThread(), bodyTimeout, () -> {
+            ClientConnection client = self.get();
+            if (client != null) {
+                client.reset(stream, Http2Channel.ERROR_NO_ERROR);
+            }
+        });
     }
 
     private void reset(int stream, int code) {
