@@ -32,6 +32,7 @@ public final class RequestMemory {
     private final Client client;
 
     private long bodyBytes;
+    private long copyBytes;
     private long bufferedBytes;
 
     /** The reservation with which a long head has arrived, until the request has its own. */
@@ -88,7 +89,7 @@ public final class RequestMemory {
     }
 
     private long bytesWith(long body) {
-        return headBytes + FlowLimits.requestBytes(body);
+        return headBytes + copyBytes + FlowLimits.requestBytes(body);
     }
 
     private static boolean isSmall(long bodyBytes) {
@@ -146,6 +147,17 @@ public final class RequestMemory {
             request = held;
         }
         return request == null;
+    }
+
+    /**
+     * Counts further copies of a part of the body, even above the limit. Must be called before the request becomes
+     * long-lived. A later call replaces an earlier one.
+     */
+    public synchronized void countCopies(long bytes) {
+        if (request != null) {
+            copyBytes = bytes;
+            request.resize(bytesWith(bodyBytes));
+        }
     }
 
     /** Sets the length of a body that has turned out shorter than its reservation. */

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.config.Quantity;
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.Quota;
 import io.trivet.server.http.connection.Flow;
@@ -298,6 +299,11 @@ public final class Request {
     /** See {@link io.trivet.server.flow.Transfers#lasting}. */
     public Quota lastingMemory() {
         return Flow.transfers(exchange).lasting();
+    }
+
+    /** Counts the memory of ranges that are built from keys of the body with this total length. */
+    public void countRanges(long keyBytes) {
+        Flow.memory(exchange).countCopies(FlowLimits.rangeBytes(keyBytes));
     }
 
     /** See {@link io.trivet.server.flow.RequestMemory#tryStay}. */
