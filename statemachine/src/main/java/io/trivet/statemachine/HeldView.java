@@ -116,6 +116,14 @@ public final class HeldView implements AutoCloseable {
                 != null;
     }
 
+    /**
+     * Reads the rows of this view. What is not kept in rows, such as the time and the accounts, is current. Returns null
+     * after {@link Store#replaceWith}.
+     */
+    public <T> @Nullable T read(Function<StoreView, T> read) {
+        return ifHeld(live -> read.apply(new StoreView(view, live.published(), live.counts(), bytes -> {})));
+    }
+
     /** Runs a read. Returns null if the view is closed or the database was replaced. */
     private <T> @Nullable T ifHeld(Function<OpenStore, T> read) {
         return store.<@Nullable T>serve(live -> {

@@ -100,9 +100,9 @@ public final class StoreView {
                 .toList();
     }
 
-    /** Lists up to {@code max} keys of a lease from {@code start} on, in order. */
-    public List<byte[]> keysOfLease(long id, byte[] start, int max) {
-        return ExpiryRows.keys(view, id, start, max);
+    /** Lists up to {@code max} keys of a lease from {@code start} on, in order. Stops once they have {@code maxBytes}. */
+    public List<byte[]> keysOfLease(long id, byte[] start, int max, long maxBytes) {
+        return ExpiryRows.keys(view, id, start, max, maxBytes);
     }
 
     /** Whether each key of a lease lies in one of the ranges. */

@@ -5,8 +5,6 @@ import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.expiry.Lease;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,18 +13,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads of leases. Writes of leases go through {@link WriteService}. Thread-safe; only {@link #next}
- * and {@link #keysAfter} may block.
+ * Linearizable reads of leases. Writes of leases go through {@link WriteService}. Thread-safe; no method blocks.
  */
 public final class LeaseService {
-    private static final int PAGE = 1_000;
-
     private final StoreAccess access;
     private final Store store;
     private final Executor workers;
-
-    /** A lease with the keys of its records: the first page, or all. */
-    public record LeaseKeys(Lease lease, List<byte[]> keys) {}
 
     /** @param workers read the store */
     public LeaseService(StoreAccess access, Store store, Executor workers) {
@@ -36,30 +28,25 @@ public final class LeaseService {
     }
 
     /** Reads a lease; completes with null when there is none with this id. */
-    public CompletableFuture<@Nullable LeaseKeys> lease(long id, Duration timeout, Executor thread) {
-        return lease(id, PAGE, timeout, thread);
+    public CompletableFuture<@Nullable Lease> lease(long id, Duration timeout, Executor thread) {
+        return readLinearizably(timeout, thread, view -> view.lease(id));
     }
 
-    /** Reads a lease with the keys of all its records; completes with null when there is none with this id. */
-    public CompletableFuture<@Nullable LeaseKeys> leaseWithAllKeys(long id, Duration timeout, Executor thread) {
-        return lease(id, Lease.MAX_KEYS, timeout, thread);
-    }
-
-    private CompletableFuture<@Nullable LeaseKeys> lease(long id, int maxKeys, Duration timeout, Executor thread) {
-        return readLinearizably(timeout, thread, view -> {
-            Lease lease = view.lease(id);
-            return lease == null ? null : new LeaseKeys(lease, view.keysOfLease(id, new byte[0], maxKeys));
-        });
-    }
-
-    /** Reads the ids of all leases, sorted. */
-    public CompletableFuture<List<Long>> ids(ReadOptions options, Executor thread) {
+    /**
+     * Reads leases or their keys, with no limit on their size.
+     *
+     * @param first starts reading, on a thread that may wait for the disk; unless it fails, it is responsible for
+     *     closing the view
+     */
+    public <T> CompletableFuture<T> read(ReadOptions options, Executor thread, Function<LeaseView, T> first) {
         return access.whenFresh(options, thread, workers, () -> {
-            List<Long> ids = new ArrayList<>();
-            for (List<Lease> page = next(0); !page.isEmpty(); page = next(ids.get(ids.size() - 1))) {
-                page.forEach(lease -> ids.add(lease.id()));
+            LeaseView view = new LeaseView(access, access.fromStore(store::hold));
+            try {
+                return first.apply(view);
+            } catch (RuntimeException | Error e) {
+                view.close();
+                throw e;
             }
-            return ids;
         });
     }
 
@@ -77,28 +64,8 @@ public final class LeaseService {
         return access.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> access.view(read));
     }
 
-    /** Whether these keys are the last page, because it is not full. */
-    public static boolean isLastPage(List<byte[]> keys) {
-        return keys.size() < PAGE;
-    }
-
-    /** The page of a lease's keys after this key; empty after the last. Blocks. */
-    public List<byte[]> keysAfter(long id, byte[] key) {
-        return access.view(view -> view.keysOfLease(id, Arrays.copyOf(key, key.length + 1), PAGE));
-    }
-
-    /** Reads the first leases, in the order of their ids. */
-    public CompletableFuture<List<Lease>> leases(Duration timeout, Executor thread) {
-        return access.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> next(0));
-    }
-
     /** The store's revision. */
     public long revision() {
         return store.revision();
-    }
-
-    /** The page of leases after an id; empty after the last. Blocks. */
-    public List<Lease> next(long afterId) {
-        return access.view(view -> view.leases(afterId, PAGE));
     }
 }

@@ -8,7 +8,6 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Accounts(
         SortedMap<String, Token> tokens,
-        Map<String, List<Token>> byName,
+        SortedMap<String, List<Token>> byName,
         NavigableMap<String, Role> roles,
         boolean usersEnabled,
         TokenRequirement requirement,
@@ -44,7 +43,7 @@ public record Accounts(
             long revision) {
         this(
                 tokens,
-                tokens.values().stream().collect(Collectors.groupingBy(Token::name)),
+                tokens.values().stream().collect(Collectors.groupingBy(Token::name, TreeMap::new, Collectors.toList())),
                 roles,
                 usersEnabled,
                 requirement,

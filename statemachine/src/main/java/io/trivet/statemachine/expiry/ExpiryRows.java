@@ -143,11 +143,12 @@ public final class ExpiryRows {
     }
 
     /** Lists up to {@code max} keys of a lease from {@code start} on, in order. */
-    public static List<byte[]> keys(RowSource source, long lease, byte[] start, int max) {
+    public static List<byte[]> keys(RowSource source, long lease, byte[] start, int max, long maxBytes) {
         List<byte[]> keys = new ArrayList<>();
         try (Cursor rows = keyRows(source, lease, start)) {
-            for (; rows.hasRow() && keys.size() < max; rows.next()) {
+            for (long bytes = 0; rows.hasRow() && keys.size() < max && bytes < maxBytes; rows.next()) {
                 keys.add(leasedKey(rows.key()));
+                bytes += keys.getLast().length;
             }
         }
         return keys;

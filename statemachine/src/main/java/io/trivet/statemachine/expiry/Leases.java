@@ -196,7 +196,7 @@ public final class Leases {
     public List<byte[]> keys(Lease lease, Runnable progress) {
         List<byte[]> keys = new ArrayList<>();
         for (byte[] start = {}; ; start = Arrays.copyOf(keys.getLast(), keys.getLast().length + 1)) {
-            List<byte[]> page = ExpiryRows.keys(database, lease.id(), start, PAGE_KEYS);
+            List<byte[]> page = ExpiryRows.keys(database, lease.id(), start, PAGE_KEYS, Long.MAX_VALUE);
             keys.addAll(page);
             if (page.size() < PAGE_KEYS) {
                 return keys;

@@ -1,16 +1,17 @@
 package io.trivet.server.http.access;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.Secrets;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
+import io.trivet.server.http.message.Pieces;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.TokenJson;
+import io.trivet.server.service.ListService;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -30,12 +31,14 @@ public final class TokenHandler {
     private final TokenService tokens;
     private final AccountWrites accounts;
     private final Authenticator authenticator;
+    private final ListService lists;
 
     public TokenHandler(Services services, Authenticator authenticator) {
         this.writes = new ClientWrites(services.reads(), services.writes(), services.leases());
         this.tokens = services.tokens();
         this.accounts = new AccountWrites(services);
         this.authenticator = authenticator;
+        this.lists = services.lists();
     }
 
     /** Refuses the call while tokens are off. Any client could otherwise create a token for later. */
@@ -107,21 +110,24 @@ public final class TokenHandler {
             if (token == null) {
                 throw ErrorResponses.tokenNotFound();
             }
-            return Response.json(json(all, token));
+            return response(json(all, token));
         });
     }
 
     public CompletableFuture<Response> list(Request request) {
         requireOn();
-        return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
-            ObjectNode body = Json.object();
-            ArrayNode list = body.putArray("tokens");
-            all.tokens().values().forEach(token -> list.add(json(all, token)));
-            return Response.json(body);
-        });
+        return tokens.latest(request.timeout(), request.executor())
+                .thenApply(all -> response(Pieces.concat(
+                        Pieces.of("{\"tokens\":["),
+                        Pieces.list(Iterables.transform(all.tokens().values(), token -> json(all, token))),
+                        Pieces.of("]}"))));
     }
 
-    private ObjectNode json(Accounts all, Token token) {
+    private Response response(Pieces json) {
+        return json.inJson(Map.of(), lists.parts(), () -> {});
+    }
+
+    private Pieces json(Accounts all, Token token) {
         return TokenJson.of(token, all.permissions(token).list(), tokens.remainingMillis(token));
     }
 
@@ -132,6 +138,6 @@ public final class TokenHandler {
         Accounts all = tokens.known();
         Token token = all.tokens().get(authorization.caller().token());
         return CompletableFuture.completedFuture(
-                Response.json(token == null ? TokenJson.of(authorization) : json(all, token)));
+                response(token == null ? TokenJson.of(authorization) : json(all, token)));
     }
 }

@@ -24,6 +24,7 @@ import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.TokenRequirement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class AuthCalls {
     private final AccountWrites accounts;
     private final AuthEnable enable;
     private final ResponseHeaders headers;
+    private final Executor parts;
 
     AuthCalls(Services services, Authenticator authenticator, ResponseHeaders headers) {
         this.authenticator = authenticator;
@@ -46,6 +48,7 @@ final class AuthCalls {
         this.accounts = new AccountWrites(services);
         this.enable = new AuthEnable(services, accounts);
         this.headers = headers;
+        this.parts = services.lists().parts();
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
@@ -63,8 +66,8 @@ final class AuthCalls {
                 AUTH.write("AuthDisable", "disable"),
                 AuthDisableRequest.getDefaultInstance(),
                 (request, message) -> accounts.change(request, this::disable).thenApply(done -> headers.alone()));
-        new UserCalls(authenticator.passwords(), tokens, accounts, headers).addTo(methods);
-        new RoleCalls(tokens, accounts, headers).addTo(methods, limits);
+        new UserCalls(authenticator.passwords(), tokens, accounts, headers, parts).addTo(methods);
+        new RoleCalls(tokens, accounts, headers, parts).addTo(methods, limits);
     }
 
     /**

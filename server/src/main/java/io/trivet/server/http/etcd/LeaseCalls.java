@@ -1,5 +1,7 @@
 package io.trivet.server.http.etcd;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.trivet.etcd.LeaseGrantRequest;
@@ -20,16 +22,19 @@ import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
+import io.trivet.server.http.etcd.rpc.PagedMessage;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.LeaseService;
-import io.trivet.server.service.LeaseService.LeaseKeys;
+import io.trivet.server.service.LeaseView;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.expiry.Lease;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +49,7 @@ final class LeaseCalls {
 
     private final StoreAccess store;
     private final LeaseService leases;
+    private final Executor parts;
     private final StreamAccess access;
     private final EtcdWrites writes;
     private final ResponseHeaders headers;
@@ -51,6 +57,7 @@ final class LeaseCalls {
     LeaseCalls(Services services, EtcdWrites writes, ResponseHeaders headers) {
         this.store = services.access();
         this.leases = services.leases();
+        this.parts = services.lists().parts();
         this.access = new StreamAccess(services);
         this.writes = writes;
         this.headers = headers;
@@ -71,11 +78,11 @@ final class LeaseCalls {
                             request.withAuthorization(request.authorization().lasting());
                     return new KeepAliveCall(stream, message -> renew(lasting, message));
                 });
-        methods.add(
+        methods.addPaged(
                 lease.read("LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive"),
                 LeaseTimeToLiveRequest.getDefaultInstance(),
                 this::timeToLive);
-        methods.add(
+        methods.addPaged(
                 lease.with(Rule.READ_ALL).read("LeaseLeases", "lease/leases", "kv/lease/leases"),
                 LeaseLeasesRequest.getDefaultInstance(),
                 this::leases);
@@ -149,15 +156,20 @@ final class LeaseCalls {
                 .build();
     }
 
-    CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Request request, LeaseTimeToLiveRequest message) {
-        return writes.requireReadOfLease(request, message.getID())
-                .thenCompose(allowed -> message.getKeys()
-                        ? leases.leaseWithAllKeys(message.getID(), request.timeout(), request.executor())
-                        : leases.lease(message.getID(), request.timeout(), request.executor()))
-                .thenApply(found -> {
+    private CompletableFuture<PagedMessage> timeToLive(Request request, LeaseTimeToLiveRequest message) {
+        long id = message.getID();
+        ReadOptions options = ReadOptions.linearizable(request.timeout());
+        return writes.requireReadOfLease(request, id)
+                .thenCompose(allowed -> leases.read(options, request.executor(), view -> {
                     requireNoMigration(request);
-                    return timeToLive(message, found);
-                });
+                    Iterable<List<byte[]>> keys = message.getKeys() ? view.keys(id) : List.of();
+                    return PagedMessage.of(
+                            timeToLive(id, view.lease(id)),
+                            LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER,
+                            Iterables.transform(keys, page -> Lists.transform(page, UnsafeByteOperations::unsafeWrap)),
+                            parts,
+                            view::close);
+                }));
     }
 
     /** etcd's calls for leases cannot ask for stale data. So only the migration itself may read the leases that it has copied. */
@@ -167,39 +179,43 @@ final class LeaseCalls {
         }
     }
 
-    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest message, @Nullable LeaseKeys found) {
+    private LeaseTimeToLiveResponse timeToLive(long id, @Nullable Lease lease) {
         LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                 .setHeader(headers.at(leases.revision()))
-                .setID(message.getID());
-        if (found == null) {
+                .setID(id);
+        if (lease == null) {
             return response.setTTL(-1).build();
         }
-        Lease lease = found.lease();
-        response.setTTL(seconds(lease.expiry().left(store.clusterMillis())))
-                .setGrantedTTL(seconds(lease.expiry().ttlMillis()));
-        if (message.getKeys()) {
-            found.keys().forEach(key -> response.addKeys(UnsafeByteOperations.unsafeWrap(key)));
-        }
-        return response.build();
+        return response.setTTL(seconds(lease.expiry().left(store.clusterMillis())))
+                .setGrantedTTL(seconds(lease.expiry().ttlMillis()))
+                .build();
     }
 
     private static long seconds(long millis) {
         return TimeUnit.MILLISECONDS.toSeconds(millis);
     }
 
-    CompletableFuture<LeaseLeasesResponse> leases(Request request, LeaseLeasesRequest message) {
+    private CompletableFuture<PagedMessage> leases(Request request, LeaseLeasesRequest message) {
         return LeaderNeed.freshIfPossible(
-                        request, consistency -> leases.ids(request.readOptions(consistency, 0), request.executor()))
-                .thenApply(ids -> {
+                request,
+                consistency -> leases.read(request.readOptions(consistency, 0), request.executor(), view -> {
                     requireNoMigration(request);
-                    return listed(ids);
-                });
+                    return listed(view);
+                }));
     }
 
-    private LeaseLeasesResponse listed(List<Long> ids) {
-        LeaseLeasesResponse.Builder response =
-                LeaseLeasesResponse.newBuilder().setHeader(headers.at(leases.revision()));
-        ids.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-        return response.build();
+    private PagedMessage listed(LeaseView view) {
+        return PagedMessage.of(
+                LeaseLeasesResponse.newBuilder()
+                        .setHeader(headers.at(leases.revision()))
+                        .build(),
+                LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+                Iterables.transform(view.leases(), page -> Lists.transform(page, LeaseCalls::status)),
+                parts,
+                view::close);
+    }
+
+    private static LeaseStatus status(Lease lease) {
+        return LeaseStatus.newBuilder().setID(lease.id()).build();
     }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import io.trivet.etcd.AuthRoleAddRequest;
 import io.trivet.etcd.AuthRoleDeleteRequest;
@@ -16,6 +17,7 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.etcd.rpc.PagedMessage;
 import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.TokenService;
@@ -33,6 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +45,14 @@ final class RoleCalls {
 
     private final AccountWrites accounts;
     private final ResponseHeaders headers;
+    private final Executor parts;
 
-    RoleCalls(TokenService tokens, AccountWrites accounts, ResponseHeaders headers) {
+    /** @param parts produces the parts of long responses */
+    RoleCalls(TokenService tokens, AccountWrites accounts, ResponseHeaders headers, Executor parts) {
         this.tokens = tokens;
         this.accounts = accounts;
         this.headers = headers;
+        this.parts = parts;
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
@@ -55,11 +61,11 @@ final class RoleCalls {
                 auth.write("RoleAdd", "role/add"),
                 AuthRoleAddRequest.getDefaultInstance(),
                 (request, message) -> change(request, message.getName(), all -> added(all, message.getName())));
-        methods.add(
+        methods.addPaged(
                 auth.with(Rule.IN_HANDLER).read("RoleGet", "role/get"),
                 AuthRoleGetRequest.getDefaultInstance(),
                 this::get);
-        methods.add(auth.read("RoleList", "role/list"), AuthRoleListRequest.getDefaultInstance(), this::list);
+        methods.addPaged(auth.read("RoleList", "role/list"), AuthRoleListRequest.getDefaultInstance(), this::list);
         methods.add(
                 auth.write("RoleDelete", "role/delete"),
                 AuthRoleDeleteRequest.getDefaultInstance(),
@@ -143,7 +149,7 @@ final class RoleCalls {
     }
 
     /** Returns a role. Users may read their own roles. */
-    private CompletableFuture<AuthRoleGetResponse> get(Request request, AuthRoleGetRequest message) {
+    private CompletableFuture<PagedMessage> get(Request request, AuthRoleGetRequest message) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token caller = all.tokens().get(request.authorization().caller().token());
             request.authorization()
@@ -153,18 +159,22 @@ final class RoleCalls {
             Role role = role(all, message.getRole());
             List<Permission> allow =
                     role.name().equals(Role.ROOT) ? List.of(new Permission(Access.WRITE, KeyRange.ALL)) : role.allow();
-            return AuthRoleGetResponse.newBuilder()
-                    .setHeader(headers.now())
-                    .addAllPerm(allow.stream().map(EtcdAccounts::message).toList())
-                    .build();
+            return PagedMessage.of(
+                    AuthRoleGetResponse.newBuilder().setHeader(headers.now()).build(),
+                    AuthRoleGetResponse.PERM_FIELD_NUMBER,
+                    Lists.transform(allow, EtcdAccounts::message),
+                    parts);
         });
     }
 
-    private CompletableFuture<AuthRoleListResponse> list(Request request, AuthRoleListRequest message) {
+    private CompletableFuture<PagedMessage> list(Request request, AuthRoleListRequest message) {
         return tokens.latest(request.timeout(), request.executor())
-                .thenApply(all -> AuthRoleListResponse.newBuilder()
-                        .setHeader(headers.now())
-                        .addAllRoles(all.roles().keySet())
-                        .build());
+                .thenApply(all -> PagedMessage.of(
+                        AuthRoleListResponse.newBuilder()
+                                .setHeader(headers.now())
+                                .build(),
+                        AuthRoleListResponse.ROLES_FIELD_NUMBER,
+                        all.roles().keySet(),
+                        parts));
     }
 }

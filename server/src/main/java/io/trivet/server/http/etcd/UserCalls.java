@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.Message;
 import io.trivet.etcd.AuthUserAddRequest;
 import io.trivet.etcd.AuthUserChangePasswordRequest;
@@ -17,6 +18,7 @@ import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.etcd.rpc.PagedMessage;
 import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.TokenService;
@@ -32,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +44,16 @@ final class UserCalls {
     private final TokenService tokens;
     private final AccountWrites accounts;
     private final ResponseHeaders headers;
+    private final Executor parts;
 
-    UserCalls(Passwords passwords, TokenService tokens, AccountWrites accounts, ResponseHeaders headers) {
+    /** @param parts produces the parts of long responses */
+    UserCalls(
+            Passwords passwords, TokenService tokens, AccountWrites accounts, ResponseHeaders headers, Executor parts) {
         this.passwords = passwords;
         this.tokens = tokens;
         this.accounts = accounts;
         this.headers = headers;
+        this.parts = parts;
     }
 
     void addTo(EtcdMethods methods) {
@@ -56,11 +63,11 @@ final class UserCalls {
                 auth.write("UserChangePassword", "user/changepw"),
                 AuthUserChangePasswordRequest.getDefaultInstance(),
                 this::changePassword);
-        methods.add(
+        methods.addPaged(
                 auth.with(Rule.IN_HANDLER).read("UserGet", "user/get"),
                 AuthUserGetRequest.getDefaultInstance(),
                 this::get);
-        methods.add(auth.read("UserList", "user/list"), AuthUserListRequest.getDefaultInstance(), this::list);
+        methods.addPaged(auth.read("UserList", "user/list"), AuthUserListRequest.getDefaultInstance(), this::list);
         methods.add(
                 auth.write("UserDelete", "user/delete"),
                 AuthUserDeleteRequest.getDefaultInstance(),
@@ -120,24 +127,28 @@ final class UserCalls {
     }
 
     /** Returns a user's roles. Users may read their own. */
-    private CompletableFuture<AuthUserGetResponse> get(Request request, AuthUserGetRequest message) {
+    private CompletableFuture<PagedMessage> get(Request request, AuthUserGetRequest message) {
         return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
             Token user = all.user(message.getName());
             String caller = request.authorization().caller().token();
             request.authorization().requireAdminOr(user != null && user.id().equals(caller));
-            return AuthUserGetResponse.newBuilder()
-                    .setHeader(headers.now())
-                    .addAllRoles(login(user(all, message.getName())).roles())
-                    .build();
+            return PagedMessage.of(
+                    AuthUserGetResponse.newBuilder().setHeader(headers.now()).build(),
+                    AuthUserGetResponse.ROLES_FIELD_NUMBER,
+                    login(user(all, message.getName())).roles(),
+                    parts);
         });
     }
 
-    private CompletableFuture<AuthUserListResponse> list(Request request, AuthUserListRequest message) {
+    private CompletableFuture<PagedMessage> list(Request request, AuthUserListRequest message) {
         return tokens.latest(request.timeout(), request.executor())
-                .thenApply(all -> AuthUserListResponse.newBuilder()
-                        .setHeader(headers.now())
-                        .addAllUsers(all.users().map(Token::name).sorted().toList())
-                        .build());
+                .thenApply(all -> PagedMessage.of(
+                        AuthUserListResponse.newBuilder()
+                                .setHeader(headers.now())
+                                .build(),
+                        AuthUserListResponse.USERS_FIELD_NUMBER,
+                        Iterables.filter(all.byName().keySet(), name -> all.user(name) != null),
+                        parts));
     }
 
     /** Changes a user that must exist. */

@@ -1,7 +1,8 @@
 package io.trivet.server.http.message;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.collect.Lists;
 import io.trivet.server.auth.Authorization;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -47,6 +48,7 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
         if (entries.isEmpty() || entries.size() > MAX_PERMISSIONS) {
             throw json.wrong("allow", "must have 1 to " + MAX_PERMISSIONS + " entries");
         }
+        request.countRanges(request.body().length);
         return entries.stream().map(entry -> permission(request, entry)).toList();
     }
 
@@ -84,33 +86,43 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
      * @param allow see {@link Accounts#permissions}
      * @param leftMillis the time until it expires
      */
-    public static ObjectNode of(Token token, List<Permission> allow, long leftMillis) {
-        ObjectNode json = of(token.id(), token.name(), allow);
-        if (token.login() != null) {
-            ArrayNode roles = json.putArray("roles");
-            token.login().roles().forEach(roles::add);
-        }
-        if (token.expiry() != null) {
-            json.put("ttl", token.ttl()).put("remaining", leftMillis + "ms");
-        }
-        return json;
+    public static Pieces of(Token token, List<Permission> allow, long leftMillis) {
+        Pieces roles = token.login() == null
+                ? Pieces.of("")
+                : Pieces.concat(
+                        Pieces.of(",\"roles\":["),
+                        Pieces.list(Lists.transform(token.login().roles(), role -> Pieces.of(new TextNode(role)))),
+                        Pieces.of("]"));
+        ObjectNode lifetime = Json.object().put("ttl", token.ttl()).put("remaining", leftMillis + "ms");
+        return of(
+                token.id(),
+                token.name(),
+                allow,
+                token.expiry() == null ? roles : Pieces.concat(roles, Pieces.of(","), Pieces.inside(lifetime)));
     }
 
     /** Describes a token that is not in the store: the root token from the configuration. */
-    public static ObjectNode of(Authorization authorization) {
-        return of(authorization.caller().token(), authorization.caller().name(), authorization.allow());
+    public static Pieces of(Authorization authorization) {
+        return of(authorization.caller().token(), authorization.caller().name(), authorization.allow(), Pieces.of(""));
     }
 
-    private static ObjectNode of(String id, String name, List<Permission> allow) {
-        ObjectNode json = Json.object().put("id", id).put("name", name);
-        ArrayNode list = json.putArray("allow");
-        for (Permission permission : allow) {
-            ObjectNode entry =
-                    list.addObject().put("access", permission.access().word());
-            if (permission.keys() != null) {
-                entry.setAll(AuditSubject.ofRange(permission.keys()).fields());
-            }
+    /** @param rest further fields, each after a comma */
+    private static Pieces of(String id, String name, List<Permission> allow, Pieces rest) {
+        return Pieces.concat(
+                Pieces.of("{"),
+                Pieces.inside(Json.object().put("id", id).put("name", name)),
+                Pieces.of(",\"allow\":["),
+                Pieces.list(Lists.transform(allow, TokenJson::of)),
+                Pieces.of("]"),
+                rest,
+                Pieces.of("}"));
+    }
+
+    private static Pieces of(Permission permission) {
+        ObjectNode json = Json.object().put("access", permission.access().word());
+        if (permission.keys() != null) {
+            json.setAll(AuditSubject.ofRange(permission.keys()).fields());
         }
-        return json;
+        return Pieces.of(json);
     }
 }

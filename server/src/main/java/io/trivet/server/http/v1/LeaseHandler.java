@@ -1,21 +1,23 @@
 package io.trivet.server.http.v1;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.ClientWrites;
-import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.JsonObject;
 import io.trivet.server.http.message.Lifetimes;
+import io.trivet.server.http.message.Pieces;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.LeaseService;
-import io.trivet.server.service.LeaseService.LeaseKeys;
+import io.trivet.server.service.LeaseView;
 import io.trivet.server.service.ListService;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
@@ -23,16 +25,13 @@ import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.Permission.Access;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.outcome.Outcome;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/leases}: grants, renews, revokes and lists leases. */
 public final class LeaseHandler {
@@ -99,138 +98,63 @@ public final class LeaseHandler {
     public CompletableFuture<Response> get(Request request) {
         long id = id(request);
         return writes.requireReadOfLease(request, id)
-                .thenCompose(allowed -> leases.lease(id, request.timeout(), request.executor()))
-                .thenApply(found -> {
-                    access.requireNoMigration(Consistency.LINEARIZABLE);
-                    return got(found, request.authorization());
-                });
+                .thenCompose(allowed -> read(request, view -> withKeys(view, id, request.authorization())));
     }
 
-    /**
-     * Builds the response for a lease. Its keys are checked again, as it may have gained others since the caller was
-     * authorized.
-     */
-    private Response got(@Nullable LeaseKeys found, Authorization authorization) {
-        if (found == null) {
+    /** A lease with its keys: text first, then what has to be in base64. */
+    private Pieces withKeys(LeaseView view, long id, Authorization authorization) {
+        Lease lease = view.lease(id);
+        if (lease == null) {
             throw ErrorResponses.leaseNotFound();
-        } else if (!authorization.allows(Access.READ, found.keys())) {
+        }
+        Iterable<ObjectNode> pages = Iterables.transform(view.keys(id), page -> keys(page, authorization));
+        return Pieces.concat(
+                Pieces.of("{"),
+                Pieces.inside(json(lease)),
+                Pieces.of(",\"keys\":["),
+                Pieces.list(elements(pages, "keys")),
+                Pieces.of("]"),
+                Pieces.listIfAny(",\"keys_base64\":[", elements(pages, "keys_base64"), "]"),
+                Pieces.of("}"));
+    }
+
+    /** Checks the keys again, as the lease may have gained others since the caller was authorized. */
+    private static ObjectNode keys(List<byte[]> page, Authorization authorization) {
+        if (!authorization.allows(Access.READ, page)) {
             throw authorization.mayNotReadLease();
         }
-        ObjectNode json = json(found.lease());
-        if (LeaseService.isLastPage(found.keys())) {
-            json.putArray("keys");
-            found.keys().forEach(key -> RecordJson.add(json, "keys", key));
-            return Response.json(200, headers(), json);
-        }
-        return inParts(new KeysInParts(json, found, authorization));
+        ObjectNode json = Json.object();
+        page.forEach(key -> RecordJson.add(json, "keys", key));
+        return json;
     }
 
-    private Response inParts(Body.Parts parts) {
-        return new Response(200, headers(), Json.MEDIA_TYPE, new Body.InParts(parts, lists.parts(), Map.of()));
+    private static Iterable<Pieces> elements(Iterable<ObjectNode> pages, String list) {
+        return Iterables.transform(
+                Iterables.filter(pages, page -> page.has(list)), page -> Pieces.inside(page.get(list)));
     }
 
-    private static byte[] bytes(StringBuilder text) {
-        return text.toString().getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** A lease with all its keys: text first, then what has to be in base64. */
-    private final class KeysInParts implements Body.Parts {
-        private final LeaseKeys found;
-        private final Authorization authorization;
-        private final Deque<String> names = new ArrayDeque<>(List.of("keys", "keys_base64"));
-        private List<byte[]> page;
-
-        /** The text to write before the next key. */
-        private String separator;
-
-        KeysInParts(ObjectNode lease, LeaseKeys found, Authorization authorization) {
-            String start = lease.toString();
-            this.found = found;
-            this.authorization = authorization;
-            this.page = found.keys();
-            this.separator = start.substring(0, start.length() - 1) + ",\"keys\":[";
-        }
-
-        @Override
-        public byte @Nullable [] next() {
-            String name = names.peek();
-            if (name == null) {
-                return null;
-            }
-            StringBuilder text = new StringBuilder();
-            if (page.isEmpty()) {
-                endArray(text);
-            } else {
-                addPage(name, text);
-            }
-            return bytes(text);
-        }
-
-        private void addPage(String name, StringBuilder text) {
-            if (!authorization.allows(Access.READ, page)) {
-                throw authorization.mayNotReadLease(); // the lease has gained another key
-            }
-            ObjectNode some = Json.object();
-            page.forEach(key -> RecordJson.add(some, "keys", key));
-            for (JsonNode key : some.path(name)) {
-                text.append(separator).append(key);
-                separator = ",";
-            }
-            page = leases.keysAfter(found.lease().id(), page.get(page.size() - 1));
-        }
-
-        private void endArray(StringBuilder text) {
-            boolean isEmpty = !separator.equals(",");
-            names.remove();
-            if (!names.isEmpty()) {
-                text.append(isEmpty ? separator : "").append(']');
-                separator = ",\"keys_base64\":[";
-                page = found.keys();
-            } else {
-                text.append(isEmpty ? "}\n" : "]}\n");
-            }
-        }
-    }
-
-    /** Lists all leases. They are read and sent page by page, however many there are. */
+    /** Lists all leases. */
     public CompletableFuture<Response> list(Request request) {
-        return leases.leases(request.timeout(), request.executor()).thenApply(first -> {
+        return read(
+                request,
+                view -> Pieces.concat(
+                        Pieces.of("{\"leases\":["),
+                        Pieces.list(Iterables.transform(view.leases(), this::elements)),
+                        Pieces.of("]}")));
+    }
+
+    private Pieces elements(List<Lease> page) {
+        ArrayNode array = Json.object().arrayNode();
+        page.forEach(lease -> array.add(json(lease)));
+        return Pieces.inside(array);
+    }
+
+    private CompletableFuture<Response> read(Request request, Function<LeaseView, Pieces> content) {
+        return leases.read(ReadOptions.linearizable(request.timeout()), request.executor(), view -> {
             access.requireNoMigration(Consistency.LINEARIZABLE);
-            return inParts(new AllInParts(first));
+            Map<String, String> headers = Map.of("Kv-Revision", String.valueOf(leases.revision()));
+            return content.apply(view).inJson(headers, lists.parts(), view::close);
         });
-    }
-
-    private final class AllInParts implements Body.Parts {
-        private List<Lease> page;
-        private String separator = "{\"leases\":[";
-        private boolean hasEnded;
-
-        AllInParts(List<Lease> first) {
-            this.page = first;
-        }
-
-        @Override
-        public byte @Nullable [] next() {
-            if (hasEnded) {
-                return null;
-            }
-            StringBuilder text = new StringBuilder();
-            for (Lease lease : page) {
-                text.append(separator).append(json(lease));
-                separator = ",";
-            }
-            hasEnded = page.isEmpty();
-            if (hasEnded) {
-                text.append(separator.equals(",") ? "" : separator).append("]}\n");
-            } else {
-                page = leases.next(page.get(page.size() - 1).id());
-            }
-            return bytes(text);
-        }
-    }
-
-    private Map<String, String> headers() {
-        return Map.of("Kv-Revision", String.valueOf(leases.revision()));
     }
 
     private ObjectNode json(Lease lease) {

@@ -103,6 +103,15 @@ public final class EtcdMethods {
         addGrpc(signature, prototype, overGrpc);
     }
 
+    /** Adds a method whose response has a list of any length. */
+    public <Q extends Message> void addPaged(Signature signature, Q prototype, Call<Q, PagedMessage> call) {
+        add(
+                signature,
+                prototype,
+                (request, message) -> call.respond(request, message).thenCompose(PagedMessage::overGrpc),
+                (request, message) -> call.respond(request, message).thenApply(PagedMessage::inJson));
+    }
+
     /** Adds a method that is served over gRPC only. */
     public <Q extends Message> void addGrpc(Signature signature, Q prototype, Call<Q, Response> overGrpc) {
         int maxBytes = signature.maxBytes();
