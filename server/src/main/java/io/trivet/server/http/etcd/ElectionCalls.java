@@ -11,11 +11,13 @@ import io.trivet.etcd.LeaderResponse;
 import io.trivet.etcd.ProclaimRequest;
 import io.trivet.etcd.ResignRequest;
 import io.trivet.server.config.NodeConfig.Limits;
+import io.trivet.server.flow.Quota;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.KeyQueue.QueueEntry;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
+import io.trivet.server.http.etcd.rpc.PendingMemory;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ListService.Selected;
 import io.trivet.server.service.watch.WatchService;
@@ -29,14 +31,17 @@ final class ElectionCalls {
     private final KeyQueue queue;
     private final WatchService watches;
     private final ResponseHeaders headers;
+    private final Quota lasting;
     private final Duration leaderTimeout;
 
     /** @param leaderTimeout how long an observer that requires a leader waits for one */
-    ElectionCalls(KeyQueue queue, WatchService watches, ResponseHeaders headers, Duration leaderTimeout) {
+    ElectionCalls(
+            KeyQueue queue, WatchService watches, ResponseHeaders headers, Quota lasting, Duration leaderTimeout) {
         this.leaderTimeout = leaderTimeout;
         this.queue = queue;
         this.watches = watches;
         this.headers = headers;
+        this.lasting = lasting;
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
@@ -49,17 +54,19 @@ final class ElectionCalls {
         methods.addStream(
                 election.read("Observe", "observe"),
                 LeaderRequest.getDefaultInstance(),
-                (request, stream) -> new ObserveCall(request, this, watches, stream, leaderTimeout));
+                (request, stream) ->
+                        new ObserveCall(request, this, watches, stream, new PendingMemory(lasting), leaderTimeout));
         methods.add(election.write("Resign", "resign"), ResignRequest.getDefaultInstance(), this::resign);
     }
 
     private CompletableFuture<CampaignResponse> campaign(Request request, CampaignRequest message) {
-        return queue.awaitTurn(
-                        request, message.getName(), message.getLease(), KeyValues.value(request, message.getValue()))
+        ByteString name = message.getName(); // a waiter does not keep the message, with its value
+        request.countRanges(name.size());
+        return queue.awaitTurn(request, name, message.getLease(), KeyValues.value(request, message.getValue()))
                 .thenApply(entry -> CampaignResponse.newBuilder()
                         .setHeader(headers.at(entry.revision()))
                         .setLeader(LeaderKey.newBuilder()
-                                .setName(message.getName())
+                                .setName(name)
                                 .setKey(UnsafeByteOperations.unsafeWrap(entry.key()))
                                 .setRev(entry.createRevision())
                                 .setLease(entry.lease()))

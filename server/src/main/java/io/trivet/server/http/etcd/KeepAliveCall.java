@@ -5,6 +5,7 @@ import io.trivet.etcd.LeaseKeepAliveRequest;
 import io.trivet.server.http.etcd.rpc.GrpcStatus;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.http.etcd.rpc.OrderedResponses;
+import io.trivet.server.http.etcd.rpc.PendingMemory;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -14,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 /** {@code etcdserverpb.Lease/LeaseKeepAlive}: each message renews a lease. */
 final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
     private final MessageStream<LeaseKeepAliveRequest> stream;
+    private final PendingMemory memory;
     private final OrderedResponses responses;
     private final Function<LeaseKeepAliveRequest, CompletableFuture<Supplier<Message>>> renew;
     private boolean isHalfClosed;
 
     KeepAliveCall(
             MessageStream<LeaseKeepAliveRequest> stream,
+            PendingMemory memory,
             Function<LeaseKeepAliveRequest, CompletableFuture<Supplier<Message>>> renew) {
         this.stream = stream;
-        this.responses = new OrderedResponses(stream);
+        this.memory = memory;
+        this.responses = new OrderedResponses(stream, memory);
         this.renew = renew;
     }
 
@@ -52,6 +56,6 @@ final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
 
     @Override
     public void closed() {
-        // renewals in flight still take effect
+        memory.close(); // renewals in flight still take effect
     }
 }

@@ -23,6 +23,7 @@ import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.etcd.rpc.PagedMessage;
+import io.trivet.server.http.etcd.rpc.PendingMemory;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.LeaseService;
@@ -76,7 +77,8 @@ final class LeaseCalls {
                 (request, stream) -> {
                     Request lasting =
                             request.withAuthorization(request.authorization().lasting());
-                    return new KeepAliveCall(stream, message -> renew(lasting, message));
+                    PendingMemory memory = new PendingMemory(store.memory().lasting());
+                    return new KeepAliveCall(stream, memory, message -> renew(lasting, message));
                 });
         methods.addPaged(
                 lease.read("LeaseTimeToLive", "lease/timetolive", "kv/lease/timetolive"),

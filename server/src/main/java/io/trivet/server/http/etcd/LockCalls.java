@@ -36,6 +36,7 @@ final class LockCalls {
     }
 
     private CompletableFuture<LockResponse> lock(Request request, LockRequest message) {
+        request.countRanges(message.getName().size());
         return queue.awaitTurn(request, message.getName(), message.getLease(), NO_VALUE)
                 .thenApply(entry -> LockResponse.newBuilder()
                         .setHeader(headers.at(entry.revision()))

@@ -7,6 +7,7 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.etcd.rpc.MessageStream;
+import io.trivet.server.http.etcd.rpc.PendingMemory;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.watch.Watch;
@@ -30,6 +31,9 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     private final WatchService watches;
     private final MessageStream<LeaderRequest> stream;
 
+    /** Counts the name and its range until the watch does. */
+    private final PendingMemory memory;
+
     /** Null unless the client requires a leader. */
     private final @Nullable Duration leaderTimeout;
 
@@ -51,12 +55,14 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
             ElectionCalls elections,
             WatchService watches,
             MessageStream<LeaderRequest> stream,
+            PendingMemory memory,
             Duration leaderTimeout) {
         this.leaderTimeout = LeaderNeed.isRequested(request) ? leaderTimeout : null;
         this.request = request;
         this.elections = elections;
         this.watches = watches;
         this.stream = stream;
+        this.memory = memory;
     }
 
     @Override
@@ -64,6 +70,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
         if (asked != null) {
             return;
         }
+        memory.take(2 * message.getName().size());
         asked = message;
         KeyRange keys = KeyQueue.keys(message.getName().toByteArray());
         request.authorization().require(Access.READ, keys);
@@ -77,6 +84,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     }
 
     private void begin(@Nullable Watch opened, @Nullable Throwable failure) {
+        memory.close();
         if (failure != null) {
             stream.end(EtcdErrors.forNextNode(EtcdErrors.status(failure, true)));
         } else if (isClosed && opened != null) {

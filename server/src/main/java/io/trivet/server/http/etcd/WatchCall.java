@@ -21,6 +21,7 @@ import io.trivet.server.http.etcd.rpc.GrpcStatus.Code;
 import io.trivet.server.http.etcd.rpc.LeaderNeed;
 import io.trivet.server.http.etcd.rpc.MessageStream;
 import io.trivet.server.http.etcd.rpc.OrderedResponses;
+import io.trivet.server.http.etcd.rpc.PendingMemory;
 import io.trivet.server.http.etcd.rpc.StreamedCall;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
@@ -56,9 +57,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     /** How often a client is sent progress notifications for its idle watches, if it has asked for them. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
-    /** Limits {@link #received}, whose messages may have long keys. */
-    private static final long MAX_RECEIVED_BYTES = 32 << 20;
-
     /**
      * How long the existing watches of a call continue before it is closed for lack of room: all nodes may be full, and
      * its client cycles through them.
@@ -72,6 +70,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     private final ResponseHeaders headers;
     private final MessageStream<WatchRequest> stream;
     private final @Nullable Duration leaderTimeout;
+    private final PendingMemory memory;
     private final OrderedResponses responses;
     private final Map<Long, WatchEvents> watches = new HashMap<>(2);
 
@@ -99,7 +98,6 @@ final class WatchCall implements StreamedCall<WatchRequest> {
      */
     private final Queue<Runnable> received = new ArrayDeque<>(0);
 
-    private long receivedBytes;
     private boolean isBeginning;
     private boolean isClosed;
     private long nextId;
@@ -119,7 +117,8 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         this.headers = headers;
         this.stream = stream;
         this.leaderTimeout = LeaderNeed.isRequested(request) ? maxLeaderWait : null;
-        this.responses = new OrderedResponses(stream);
+        this.memory = new PendingMemory(services.access().memory().lasting());
+        this.responses = new OrderedResponses(stream, memory);
     }
 
     static void addTo(EtcdMethods methods, Services services, ResponseHeaders headers, NodeConfig config) {
@@ -134,13 +133,13 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     @Override
     public void received(WatchRequest message) {
         int bytes = message.getSerializedSize();
-        if (received.size() == OrderedResponses.MAX_PENDING || receivedBytes + bytes > MAX_RECEIVED_BYTES) {
+        if (received.size() == OrderedResponses.MAX_PENDING) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }
+        memory.take(bytes);
         Runnable handling = handling(message);
-        receivedBytes += bytes;
         received.add(() -> {
-            receivedBytes -= bytes;
+            memory.release(bytes);
             handling.run();
         });
         handleReceived();
@@ -174,9 +173,12 @@ final class WatchCall implements StreamedCall<WatchRequest> {
 
     private void create(WatchCreateRequest createRequest, CompletableFuture<Long> here) {
         KeyRange range = KeyValues.watched(createRequest.getKey(), createRequest.getRangeEnd());
+        int bytes = createRequest.getSerializedSize();
+        memory.take(bytes); // until the watch has its own
         isBeginning = true;
         access.decide(request, now -> open(now, createRequest, range, here))
                 .whenComplete((watch, failure) -> stream.execute(() -> {
+                    memory.release(bytes);
                     isBeginning = false;
                     begin(createRequest, watch, failure);
                     handleReceived();
@@ -424,10 +426,13 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     public void closed() {
         isClosed = true;
         received.clear();
+        memory.close();
         if (timer != null) {
             timer.remove();
         }
         watches.values().forEach(WatchEvents::close);
         watches.clear();
+        ready.clear();
+        quiet.clear();
     }
 }

@@ -17,10 +17,12 @@ public final class OrderedResponses {
     public static final int MAX_PENDING = 10_000;
 
     private final MessageStream<?> stream;
+    private final PendingMemory memory;
     private final Queue<CompletableFuture<Supplier<Message>>> pending = new ArrayDeque<>(1);
 
-    public OrderedResponses(MessageStream<?> stream) {
+    public OrderedResponses(MessageStream<?> stream, PendingMemory memory) {
         this.stream = stream;
+        this.memory = memory;
     }
 
     /** Adds the response to the client's latest message, which is built when it is sent. If it fails, the call fails with that error. */
@@ -28,6 +30,7 @@ public final class OrderedResponses {
         if (pending.size() == MAX_PENDING) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }
+        memory.take(0);
         pending.add(response);
         response.whenComplete((done, failure) -> stream.wake());
     }
@@ -48,6 +51,7 @@ public final class OrderedResponses {
             return null;
         }
         pending.remove();
+        memory.release(0);
         try {
             return first.join().get();
         } catch (RuntimeException e) {
