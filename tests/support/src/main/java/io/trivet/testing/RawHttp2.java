@@ -223,7 +223,7 @@ public final class RawHttp2 implements AutoCloseable {
     }
 
     /** A header without indexing, whose name is new (RFC 7541, 6.2.2). */
-    private static String header(String name, String value) {
+    public static String header(String name, String value) {
         return "\0" + literal(name) + literal(value);
     }
 
