@@ -11,13 +11,11 @@ import io.trivet.etcd.LeaderResponse;
 import io.trivet.etcd.ProclaimRequest;
 import io.trivet.etcd.ResignRequest;
 import io.trivet.server.config.NodeConfig.Limits;
-import io.trivet.server.flow.Quota;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.etcd.KeyQueue.QueueEntry;
 import io.trivet.server.http.etcd.rpc.EtcdErrors;
 import io.trivet.server.http.etcd.rpc.EtcdMethods;
 import io.trivet.server.http.etcd.rpc.EtcdService;
-import io.trivet.server.http.etcd.rpc.PendingMemory;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.service.ListService.Selected;
 import io.trivet.server.service.watch.WatchService;
@@ -31,17 +29,15 @@ final class ElectionCalls {
     private final KeyQueue queue;
     private final WatchService watches;
     private final ResponseHeaders headers;
-    private final Quota lasting;
     private final Duration leaderTimeout;
 
     /** @param leaderTimeout how long an observer that requires a leader waits for one */
     ElectionCalls(
-            KeyQueue queue, WatchService watches, ResponseHeaders headers, Quota lasting, Duration leaderTimeout) {
+            KeyQueue queue, WatchService watches, ResponseHeaders headers, Duration leaderTimeout) {
         this.leaderTimeout = leaderTimeout;
         this.queue = queue;
         this.watches = watches;
         this.headers = headers;
-        this.lasting = lasting;
     }
 
     void addTo(EtcdMethods methods, Limits limits) {
@@ -55,7 +51,7 @@ final class ElectionCalls {
                 election.read("Observe", "observe"),
                 LeaderRequest.getDefaultInstance(),
                 (request, stream) ->
-                        new ObserveCall(request, this, watches, stream, new PendingMemory(lasting), leaderTimeout));
+                        new ObserveCall(request, this, watches, stream, leaderTimeout));
         methods.add(election.write("Resign", "resign"), ResignRequest.getDefaultInstance(), this::resign);
     }
 

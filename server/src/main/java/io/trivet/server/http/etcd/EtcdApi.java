@@ -70,12 +70,7 @@ public final class EtcdApi {
         new LeaseCalls(services, writes, headers).addTo(methods);
         KeyQueue queue = new KeyQueue(services, writes);
         new LockCalls(queue, writes, headers).addTo(methods, config.limits());
-        new ElectionCalls(
-                        queue,
-                        services.watches(),
-                        headers,
-                        services.access().memory().lasting(),
-                        config.raft().maxStalenessForEtcdWatches())
+        new ElectionCalls(queue, services.watches(), headers, config.raft().maxStalenessForEtcdWatches())
                 .addTo(methods, config.limits());
         new ClusterCalls(services, headers, config.limits().maxStoreBytes()).addTo(methods);
         new HashCall(services, headers).addTo(methods);

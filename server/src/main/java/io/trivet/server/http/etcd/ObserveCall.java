@@ -55,14 +55,13 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
             ElectionCalls elections,
             WatchService watches,
             MessageStream<LeaderRequest> stream,
-            PendingMemory memory,
             Duration leaderTimeout) {
         this.leaderTimeout = LeaderNeed.isRequested(request) ? leaderTimeout : null;
         this.request = request;
         this.elections = elections;
         this.watches = watches;
         this.stream = stream;
-        this.memory = memory;
+        this.memory = new PendingMemory(request.lastingMemory());
     }
 
     @Override

@@ -117,7 +117,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
         this.headers = headers;
         this.stream = stream;
         this.leaderTimeout = LeaderNeed.isRequested(request) ? maxLeaderWait : null;
-        this.memory = new PendingMemory(services.access().memory().lasting());
+        this.memory = new PendingMemory(request.lastingMemory());
         this.responses = new OrderedResponses(stream, memory);
     }
 

@@ -21,12 +21,14 @@ public final class PendingMemory implements AutoCloseable {
     /**
      * Counts a message of this length.
      *
-     * @throws StatusException when the quota has no room for it
+     * @throws StatusException when the stream holds more than a small request, and the quota has no room
      */
     public void take(int length) {
         long after = bytes + FlowLimits.messageBytes(length);
         long more = inQuota(after) - inQuota(bytes);
-        if (more > 0 && !quota.tryTake(more)) {
+        if (more > 0 && after <= FlowLimits.SMALL_BYTES) {
+            quota.take(more); // renewals must pass
+        } else if (more > 0 && !quota.tryTake(more)) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }
         bytes = after;

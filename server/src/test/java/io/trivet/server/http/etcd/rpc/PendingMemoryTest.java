@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 class PendingMemoryTest {
 
     @Test
-    void when_quotaIsFull_then_oneShortMessageAtATimePasses() {
+    void when_quotaIsFull_then_onlyFewMessagesPass() {
         PendingMemory memory = new PendingMemory(new Quota(0));
 
-        memory.take(100);
-        assertThrows(StatusException.class, () -> memory.take(100));
-        memory.release(100);
-        memory.take(100);
+        memory.take(20_000);
+        assertThrows(StatusException.class, () -> memory.take(20_000));
+        memory.release(20_000);
+        memory.take(20_000);
     }
 
     @Test
