@@ -150,7 +150,7 @@ public final class RequestMemory {
     }
 
     /**
-     * Counts further copies of a part of the body, even above the limit. Must be called before the request becomes
+     * Counts further copies of what the client has sent, even above the limit. Must be called before the request becomes
      * long-lived. A later call replaces an earlier one.
      */
     public synchronized void countCopies(long bytes) {
@@ -186,6 +186,10 @@ public final class RequestMemory {
     public CompletableFuture<Boolean> reserveTransaction(long parts) {
         return await(connection.transactions, FlowLimits.transactionBytes(parts))
                 .thenApply(this::holdTransaction);
+    }
+
+    public synchronized boolean holdsTransaction() {
+        return transaction != null;
     }
 
     private synchronized boolean holdTransaction(Pool.@Nullable Reservation granted) {

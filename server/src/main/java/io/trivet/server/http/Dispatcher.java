@@ -1,5 +1,6 @@
 package io.trivet.server.http;
 
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest.Wait;
@@ -269,8 +270,9 @@ final class Dispatcher implements HttpHandler {
         ErrorFormat errors = errors(exchange, path);
         load.responding(exchange, sent);
         Response reserved = responder.reserve(exchange, sent, write, errors);
+        boolean isLarge = Flow.memory(exchange).holdsTransaction();
         if (audit == null) {
-            responder.send(exchange, reserved);
+            sendAudited(exchange, reserved, isLarge);
         } else {
             audit.recordAndSend(
                     exchange,
@@ -279,8 +281,16 @@ final class Dispatcher implements HttpHandler {
                     sent,
                     status(exchange, sent.status()),
                     errors,
-                    audited -> responder.send(exchange, audited.equals(sent) ? reserved : audited));
+                    audited -> sendAudited(exchange, audited.equals(sent) ? reserved : audited, isLarge));
         }
+    }
+
+    /** @param isLarge whether the request is a large transaction, whose memory is released before the response is read */
+    private void sendAudited(HttpServerExchange exchange, Response response, boolean isLarge) {
+        if (isLarge) {
+            AuditSubject.keepOnlyFirst(exchange);
+        }
+        responder.send(exchange, response);
     }
 
     /** @param sent the HTTP status of the response */

@@ -92,6 +92,15 @@ public record AuditSubject(ObjectNode fields, boolean isRead) {
         return List.of(key.isEmpty() ? ofQuery(exchange.getQueryString()) : ofPath(key, isPrefix));
     }
 
+    /** Drops what the subjects were taken from. Once a request is audited, only its first subject is needed. */
+    public static void keepOnlyFirst(HttpServerExchange exchange) {
+        Supplier<List<AuditSubject>> named = exchange.getAttachment(OF_BODY);
+        if (named != null) {
+            List<AuditSubject> first = named.get().stream().limit(1).toList();
+            exchange.putAttachment(OF_BODY, () -> first);
+        }
+    }
+
     /** Returns a path without the key at its end. */
     public static String place(String path) {
         return PATHS_OF_KEYS.stream().filter(path::startsWith).findFirst().orElse(path);
