@@ -1,5 +1,6 @@
 package io.trivet.server.http.message;
 
+import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
@@ -304,6 +305,13 @@ public final class Request {
     /** Counts the memory of ranges that are built from keys of the body with this total length. */
     public void countRanges(long keyBytes) {
         Flow.memory(exchange).countCopies(FlowLimits.rangeBytes(keyBytes));
+    }
+
+    /** Counts memory that some work holds, until it completes. The result does not keep this request. */
+    public <T> CompletableFuture<T> countUntilDone(long bytes, CompletableFuture<T> work) {
+        RequestMemory memory = Flow.memory(exchange);
+        memory.countCopies(bytes);
+        return work.whenComplete((result, failure) -> memory.countCopies(0));
     }
 
     /** See {@link io.trivet.server.flow.RequestMemory#tryStay}. */

@@ -1,5 +1,6 @@
 package io.trivet.server.http.v1;
 
+import io.trivet.server.service.watch.Watch;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.IncarnationGuard;
 import io.trivet.server.http.access.Services;
@@ -80,7 +81,8 @@ public final class WatchHandler {
         boolean beginsWithId = !lines && asked.start() == Start.AT;
         Watcher watcher =
                 new Watcher(request.authorization()::isCurrent, request.ownsConnection(), request.lastingMemory());
-        return watches.open(asked, watcher, request.timeout(), request.executor())
+        CompletableFuture<Watch> opened = watches.open(asked, watcher, request.timeout(), request.executor());
+        return request.countUntilDone(asked.keys().watchBytes(), opened)
                 .thenApply(watch -> new Response(
                         200,
                         Map.of("Kv-Revision", String.valueOf(watch.revision()), "X-Accel-Buffering", "no"),

@@ -24,7 +24,7 @@ public final class WatchQuota {
             throw overloaded("this node has as many watches as limits.max_watches allows");
         } else if (watcher.ownsConnection() && owned == maxOwned) {
             throw overloaded("watches have nine tenths of the connections that this node accepts");
-        } else if (!watcher.memory().tryTakeSpare(bytes(keys))) {
+        } else if (!watcher.memory().tryTakeSpare(keys.watchBytes())) {
             throw overloaded("watches take all the memory that this node has for them");
         }
         add(1, watcher);
@@ -32,16 +32,12 @@ public final class WatchQuota {
 
     synchronized void release(WatchedKeys keys, Watcher watcher) {
         add(-1, watcher);
-        watcher.memory().release(bytes(keys));
+        watcher.memory().release(keys.watchBytes());
     }
 
     private void add(int count, Watcher watcher) {
         watches += count;
         owned += watcher.ownsConnection() ? count : 0;
-    }
-
-    private static long bytes(WatchedKeys keys) {
-        return FlowLimits.watchBytes(keys.count(), keys.bytes());
     }
 
     private static FailureException overloaded(String detail) {

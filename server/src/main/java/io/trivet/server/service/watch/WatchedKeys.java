@@ -1,5 +1,6 @@
 package io.trivet.server.service.watch;
 
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.statemachine.command.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -45,13 +46,18 @@ public record WatchedKeys(
         return false;
     }
 
+    /** The memory of a watch of these keys. */
+    public long watchBytes() {
+        return FlowLimits.watchBytes(count(), bytes());
+    }
+
     /** The number of keys, prefixes and ranges. */
-    int count() {
+    private int count() {
         return keys.size() + prefixes.size() + (range == null ? 0 : 1);
     }
 
     /** The total length of their bounds, even where they overlap. */
-    long bytes() {
+    private long bytes() {
         long ofRange = range == null ? 0 : range.start().length + (range.end() == null ? 0 : range.end().length);
         return ofRange
                 + Stream.concat(keys.stream(), prefixes.stream())
