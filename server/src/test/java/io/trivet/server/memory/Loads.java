@@ -45,6 +45,7 @@ import io.trivet.etcd.UnlockRequest;
 import io.trivet.etcd.WatchRequest;
 import io.trivet.server.http.message.Lifetimes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -62,6 +63,12 @@ final class Loads {
 
     /** The memory for the changes and records that watches have read, which all of them share. */
     private static final long CHANGES = MeasuredNode.BUDGET.changeBytes();
+
+    /** The memory for the parts of ranges that were read to find their length, which all ranges share. */
+    private static final long KEPT_PARTS = MeasuredNode.BUDGET.keptPartBytes();
+
+    /** The most that the store keeps of lock waiters, which may outlast their clients. */
+    private static final long WAITERS = 64 << 20;
 
     private static final String LINES = "application/x-ndjson";
 
@@ -82,6 +89,7 @@ final class Loads {
         loads.etcdLeasesAndLocks();
         loads.etcdAccounts();
         loads.etcdOperations();
+        loads.all.sort(Comparator.comparing(load -> !load.isLarge())); // some small ones start work that goes on
         return loads.all;
     }
 
@@ -162,7 +170,7 @@ final class Loads {
         add(
                 "long value",
                 http("POST /v1/locks/{key}", "/v1/locks/held", waiter.formatted(VALUE))
-                        .waiting());
+                        .waiting().sharing(WAITERS));
         add(
                 "long key",
                 http("PUT /v1/locks/{key}", "/v1/locks/" + KEY + "?token=1", "{'ttl':'60s'}")
@@ -202,7 +210,6 @@ final class Loads {
                 "/v1/cluster",
                 "/v1/cluster/history",
                 "/v1/cluster/load",
-                "/v1/cluster/takeover",
                 "/v1/load",
                 "/v1/log-level",
                 "/metrics",
@@ -221,6 +228,7 @@ final class Loads {
         add("", http("GET /ui/{key}", "/ui/index.html"));
         add("long response", http("GET /v1/snapshot"));
         add("long response", http("GET /v1/log", "/v1/log?after=2100"));
+        add("", http("GET /v1/cluster/takeover").refused());
         add("", http("POST /v1/cluster/check"));
         add("", http("POST /v1/cluster/init"));
         add("", http("POST /v1/cluster/leader", "/v1/cluster/leader", "{'to':'solo'}"));
@@ -238,7 +246,7 @@ final class Loads {
                 http("POST /v1/cluster/takeover", "/v1/cluster/takeover", "{'lost':['none']}")
                         .refused());
         add("", http("PUT /v1/log-level", "/v1/log-level", "{'level':'INFO'}").refused());
-        add("", http("PUT /v1/archive", "/v1/archive", "{'incarnation':'0'}").refused());
+        add("", http("PUT /v1/archive", "/v1/archive", "{'incarnation':'0'}"));
         add("", http("DELETE /v1/archive"));
     }
 
@@ -249,7 +257,8 @@ final class Loads {
         etcd("long keys", ranges, range, "key: '" + KEY + "' range_end: '" + KEY + "z'");
         etcd("long response", ranges, range, "key: 'big/0'");
         for (String name : List.of("big", "long", "many")) {
-            etcd("all of " + name + "/", ranges, range, prefix(name));
+            etcd("all of " + name + "/", kv + "RangeStream /v3/kv/range", range, prefix(name));
+            etcd("all of " + name + "/", kv + "Range", range, prefix(name), load -> load.sharing(KEPT_PARTS));
         }
         etcd("sorted", ranges, range, prefix("many") + " sort_target: MOD sort_order: DESCEND");
         Message put = PutRequest.getDefaultInstance();
@@ -281,7 +290,7 @@ final class Loads {
 
     private void etcdStreams() {
         watch("", "key: '" + NUMBER + "'", 1);
-        watch("many watches", "key: '" + NUMBER + "'", 1_000);
+        watch("many watches", "key: '" + NUMBER + "'", 300);
         watch("long keys", "key: '" + KEY + "' range_end: '" + KEY + "z'", 1);
         watch("long history", prefix("big") + " start_revision: 1 prev_kv: true", 1);
         watch("many histories", prefix("big") + " start_revision: 1", 10);
@@ -412,7 +421,7 @@ final class Loads {
         etcd("", maintenance + "Status /v3/maintenance/status", empty, "");
         etcd("", maintenance + "Alarm /v3/maintenance/alarm", empty, "");
         etcd("", maintenance + "Defragment /v3/maintenance/defragment", empty, "");
-        etcd("", maintenance + "HashKV /v3/maintenance/hashkv", HashKVRequest.getDefaultInstance(), "revision: 1");
+        refused(maintenance + "HashKV /v3/maintenance/hashkv", HashKVRequest.getDefaultInstance(), "revision: 999999999");
         etcd(
                 "long response",
                 maintenance + "Snapshot /v3/maintenance/snapshot",

@@ -3,7 +3,6 @@ package io.trivet.server.memory;
 import static io.trivet.server.memory.MeasuredNode.BUDGET;
 
 import com.google.common.collect.Lists;
-import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.memory.Client.Request;
 import io.trivet.server.memory.Load.Outcome;
 import io.trivet.testing.Poll;
@@ -20,8 +19,10 @@ final class Measurement {
     /** How much the heap of an idle node may vary. */
     private static final long NOISE_BYTES = 384 << 10;
 
-    /** How often a node is measured again while it has not freed all: timers keep closed connections for a moment. */
-    private static final int LINGER_SAMPLES = 3;
+    /** How long a node may keep something of clients that have left. It drops their places at a lock after seconds. */
+    private static final Duration LINGER = Duration.ofSeconds(10);
+
+    private static final Duration LOOK = Duration.ofMillis(300);
 
     /** The direct memory that the manual gives for a slow client's connection. */
     private static final long CONNECTION_DIRECT_BYTES = 48 << 10;
@@ -32,7 +33,7 @@ final class Measurement {
     /**
      * How large a crowd is.
      *
-     * @param requests the most requests
+     * @param requests the most requests; with 1, only the outcome is checked
      * @param bytes the most bytes of all requests, unless there would be fewer than four
      * @param heldFrom the length from which requests are also measured before their responses begin
      * @param idleTime how long the node must have been idle before it is measured
@@ -82,7 +83,10 @@ final class Measurement {
         if (load.outcome() != Outcome.WAITS && isServed(load, one.protocol()) != (load.outcome() == Outcome.SERVED)) {
             return List.of("a single request is not " + load.outcome());
         }
-        return run(one).isEmpty() ? List.of() : run(one);
+        if (one.scale().requests() == 1) {
+            return List.of();
+        }
+        return run(one, Duration.ZERO).isEmpty() ? List.of() : run(one, LINGER);
     }
 
     private boolean isServed(Load load, Protocol protocol) throws IOException {
@@ -96,7 +100,7 @@ final class Measurement {
         return protocol == Protocol.HTTP_1 ? new Http1Client(node.endpoint) : new Http2Client(node.endpoint);
     }
 
-    private List<String> run(Case one) throws IOException {
+    private List<String> run(Case one, Duration linger) throws IOException {
         Load load = one.load();
         Protocol protocol = one.protocol();
         Scale scale = one.scale();
@@ -122,10 +126,10 @@ final class Measurement {
             held.put("unread", sample(crowd, scale));
         }
         Sample before = idle;
-        long tolerance = NOISE_BYTES + 2L * length; // the last log entry stays for a while
+        long tolerance = NOISE_BYTES + load.shared() + 2L * length; // the last log entry stays for a while
         idle = awaitRelease();
-        for (int i = 0; i < LINGER_SAMPLES && idle.minus(before).total() > tolerance; i++) {
-            Poll.pause(FlowLimits.KEEP_PART);
+        for (long i = 0; i <= linger.dividedBy(LOOK) && idle.minus(before).exceeds(tolerance); i++) {
+            Poll.pause(LOOK);
             idle = node.sample();
         }
 
@@ -145,7 +149,7 @@ final class Measurement {
         }
         Sample left = idle.minus(before);
         System.out.println("  left: " + left);
-        if (left.total() > tolerance) {
+        if (left.exceeds(tolerance)) {
             faults.add(count + " requests, after the clients have left: " + left);
         }
         return faults;

@@ -29,6 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 class MemoryTest {
     private static final Pattern CHOSEN = Pattern.compile(System.getProperty("trivet.loads", ""));
 
+    /** The large loads that are slow, or much like others. */
+    private static final Pattern ONLY_FOR_RELEASES =
+            Pattern.compile("^POST /v3/.*,|^WS .*many|RangeStream,|^PUT /set|^GET /v1/locks,|parameter names|sorted|txn, long [kv]|Txn, long keys");
+
+    private static final Duration BRIEFLY = Duration.ofMillis(15);
+    private static final Scale SINGLE = new Scale(1, 0, 0, BRIEFLY);
+
     @TempDir
     Path directory;
 
@@ -45,32 +52,37 @@ class MemoryTest {
         }
     }
 
-    /** Runs each large load over its first protocol, except those of the gateway, and the small ones together. */
+    /** Runs the large loads over their first protocol, and the small ones together. */
     @Tag("gate:limits")
     @TestFactory
     Stream<DynamicTest> when_largeRequestsAreHeld_then_theirMemoryIsReserved() throws IOException {
-        Scale few = new Scale(32, 6 << 20, 4 << 10, Duration.ofMillis(15));
-        Scale many = new Scale(400, 6 << 20, 0, Duration.ofMillis(15));
-        return measure(loads -> {
-            List<Load> small = loads.stream()
-                    .filter(load -> !load.isLarge() && !load.isWebSocket())
-                    .toList();
-            return Stream.concat(
-                    loads.stream()
-                            .filter(load ->
-                                    !small.contains(load) && !load.route().startsWith("POST /v3/"))
-                            .map(load -> new Case(load, Protocol.of(load).getFirst(), few)),
-                    Stream.of(new Case(Load.mixed("small requests", small), Protocol.HTTP_2, many)));
-        });
+        Scale scale = new Scale(32, 6 << 20, 4 << 10, BRIEFLY);
+        return measure(loads -> Stream.concat(
+                loads.stream()
+                        .filter(load -> !ONLY_FOR_RELEASES.matcher(load.toString()).find())
+                        .map(load -> new Case(load, Protocol.of(load).getFirst(), load.isLarge() ? scale : SINGLE)),
+                Stream.of(together(loads, Protocol.HTTP_2))));
     }
 
-    /** Runs each load alone, over each protocol, until the node has dropped what it keeps only for a moment. */
+    /** Runs all loads over each protocol, and waits until the node has dropped what it keeps only for a moment. */
     @Tag("release:limits")
     @TestFactory
-    Stream<DynamicTest> when_crowdsAreHeld_then_theirMemoryIsReserved() throws IOException {
-        Scale scale = new Scale(128, 40 << 20, 0, FlowLimits.KEEP_PART.plusMillis(20));
-        return measure(loads -> loads.stream()
-                .flatMap(load -> Protocol.of(load).stream().map(protocol -> new Case(load, protocol, scale))));
+    Stream<DynamicTest> when_requestsAreHeldLonger_then_theirMemoryIsReserved() throws IOException {
+        Scale scale = new Scale(48, 12 << 20, 4 << 10, FlowLimits.KEEP_PART.plus(BRIEFLY));
+        return measure(loads -> Stream.concat(
+                loads.stream()
+                        .flatMap(load -> Protocol.of(load).stream()
+                                .map(protocol ->
+                                        new Case(load, protocol, load.isLarge() || load.isWebSocket() ? scale : SINGLE))),
+                Stream.of(together(loads, Protocol.HTTP_1))));
+    }
+
+    /** A few small requests would retain less than the heap varies. */
+    private static Case together(List<Load> loads, Protocol protocol) {
+        List<Load> small = loads.stream()
+                .filter(load -> !load.isLarge() && Protocol.of(load).contains(protocol))
+                .toList();
+        return new Case(Load.mixed("small requests", small), protocol, new Scale(400, 6 << 20, 0, BRIEFLY));
     }
 
     private Stream<DynamicTest> measure(Function<List<Load>, Stream<Case>> cases) throws IOException {

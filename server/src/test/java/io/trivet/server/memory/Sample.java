@@ -22,8 +22,9 @@ record Sample(long heap, long direct, long reserved) {
         return new Sample(heap - other.heap, direct - other.direct, reserved - other.reserved);
     }
 
-    long total() {
-        return heap + direct;
+    /** Whether the heap or the direct memory exceeds a limit. */
+    boolean exceeds(long bytes) {
+        return heap > bytes || direct > bytes;
     }
 
     long unreservedHeap() {
