@@ -1,6 +1,5 @@
 package io.trivet.server.http;
 
-import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest.Wait;
@@ -20,6 +19,7 @@ import io.trivet.server.http.connection.TurnBudget;
 import io.trivet.server.http.etcd.EtcdApi;
 import io.trivet.server.http.etcd.rpc.CallMetrics;
 import io.trivet.server.http.load.RequestLoad;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.ErrorFormat;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Parameters;

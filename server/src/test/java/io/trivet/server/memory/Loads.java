@@ -170,7 +170,8 @@ final class Loads {
         add(
                 "long value",
                 http("POST /v1/locks/{key}", "/v1/locks/held", waiter.formatted(VALUE))
-                        .waiting().sharing(WAITERS));
+                        .waiting()
+                        .sharing(WAITERS));
         add(
                 "long key",
                 http("PUT /v1/locks/{key}", "/v1/locks/" + KEY + "?token=1", "{'ttl':'60s'}")
@@ -421,7 +422,10 @@ final class Loads {
         etcd("", maintenance + "Status /v3/maintenance/status", empty, "");
         etcd("", maintenance + "Alarm /v3/maintenance/alarm", empty, "");
         etcd("", maintenance + "Defragment /v3/maintenance/defragment", empty, "");
-        refused(maintenance + "HashKV /v3/maintenance/hashkv", HashKVRequest.getDefaultInstance(), "revision: 999999999");
+        refused(
+                maintenance + "HashKV /v3/maintenance/hashkv",
+                HashKVRequest.getDefaultInstance(),
+                "revision: 999999999");
         etcd(
                 "long response",
                 maintenance + "Snapshot /v3/maintenance/snapshot",

@@ -30,8 +30,8 @@ class MemoryTest {
     private static final Pattern CHOSEN = Pattern.compile(System.getProperty("trivet.loads", ""));
 
     /** The large loads that are slow, or much like others. */
-    private static final Pattern ONLY_FOR_RELEASES =
-            Pattern.compile("^POST /v3/.*,|^WS .*many|RangeStream,|^PUT /set|^GET /v1/locks,|parameter names|sorted|txn, long [kv]|Txn, long keys");
+    private static final Pattern ONLY_FOR_RELEASES = Pattern.compile(
+            "^POST /v3/.*,|^WS .*many|RangeStream,|^PUT /set|^GET /v1/locks,|parameter names|sorted|txn, long [kv]|Txn, long keys");
 
     private static final Duration BRIEFLY = Duration.ofMillis(15);
     private static final Scale SINGLE = new Scale(1, 0, 0, BRIEFLY);
@@ -59,7 +59,8 @@ class MemoryTest {
         Scale scale = new Scale(32, 6 << 20, 4 << 10, BRIEFLY);
         return measure(loads -> Stream.concat(
                 loads.stream()
-                        .filter(load -> !ONLY_FOR_RELEASES.matcher(load.toString()).find())
+                        .filter(load ->
+                                !ONLY_FOR_RELEASES.matcher(load.toString()).find())
                         .map(load -> new Case(load, Protocol.of(load).getFirst(), load.isLarge() ? scale : SINGLE)),
                 Stream.of(together(loads, Protocol.HTTP_2))));
     }
@@ -72,8 +73,8 @@ class MemoryTest {
         return measure(loads -> Stream.concat(
                 loads.stream()
                         .flatMap(load -> Protocol.of(load).stream()
-                                .map(protocol ->
-                                        new Case(load, protocol, load.isLarge() || load.isWebSocket() ? scale : SINGLE))),
+                                .map(protocol -> new Case(
+                                        load, protocol, load.isLarge() || load.isWebSocket() ? scale : SINGLE))),
                 Stream.of(together(loads, Protocol.HTTP_1))));
     }
 

@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -20,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * The tokens, users and roles after some log entry. Immutable.
  *
  * @param tokens by id, including users
- * @param byName the tokens by name, which several may share
+ * @param byName the tokens by name, which several may share; in the order of the names
  * @param roles by name
  * @param usersEnabled whether {@code etcdctl auth enable} is in effect: users can log in, and authentication {@link #isOn}
  * @param revision starts at 1, and rises with each change of users, roles or {@code usersEnabled}
  */
 public record Accounts(
         SortedMap<String, Token> tokens,
-        SortedMap<String, List<Token>> byName,
+        Map<String, List<Token>> byName,
         NavigableMap<String, Role> roles,
         boolean usersEnabled,
         TokenRequirement requirement,

@@ -32,8 +32,7 @@ final class ElectionCalls {
     private final Duration leaderTimeout;
 
     /** @param leaderTimeout how long an observer that requires a leader waits for one */
-    ElectionCalls(
-            KeyQueue queue, WatchService watches, ResponseHeaders headers, Duration leaderTimeout) {
+    ElectionCalls(KeyQueue queue, WatchService watches, ResponseHeaders headers, Duration leaderTimeout) {
         this.leaderTimeout = leaderTimeout;
         this.queue = queue;
         this.watches = watches;
@@ -50,8 +49,7 @@ final class ElectionCalls {
         methods.addStream(
                 election.read("Observe", "observe"),
                 LeaderRequest.getDefaultInstance(),
-                (request, stream) ->
-                        new ObserveCall(request, this, watches, stream, leaderTimeout));
+                (request, stream) -> new ObserveCall(request, this, watches, stream, leaderTimeout));
         methods.add(election.write("Resign", "resign"), ResignRequest.getDefaultInstance(), this::resign);
     }
 

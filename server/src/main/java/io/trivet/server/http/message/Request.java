@@ -1,6 +1,5 @@
 package io.trivet.server.http.message;
 
-import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.TimedRequest;
@@ -9,6 +8,7 @@ import io.trivet.server.config.Quantity;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.Quota;
+import io.trivet.server.flow.RequestMemory;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;

@@ -1,6 +1,5 @@
 package io.trivet.server.http.v1;
 
-import io.trivet.server.service.watch.Watch;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.access.IncarnationGuard;
 import io.trivet.server.http.access.Services;
@@ -14,6 +13,7 @@ import io.trivet.server.http.message.WatchFormat;
 import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.service.ClusterService;
 import io.trivet.server.service.StoreAccess;
+import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;

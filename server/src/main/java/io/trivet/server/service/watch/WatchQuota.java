@@ -2,7 +2,6 @@ package io.trivet.server.service.watch;
 
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
-import io.trivet.server.flow.FlowLimits;
 
 /** Limits the open watches of a node: their number, the connections that they keep, and their memory. Thread-safe. */
 public final class WatchQuota {
