@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.testing.RawHttp2;
 import io.trivet.etcd.WatchResponse;
+import io.trivet.testing.RawHttp2;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

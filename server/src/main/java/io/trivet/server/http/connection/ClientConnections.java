@@ -1,6 +1,5 @@
 package io.trivet.server.http.connection;
 
-import java.util.ArrayList;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Throttle;
 import io.trivet.server.config.NodeConfig;
@@ -15,6 +14,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HeadParser;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

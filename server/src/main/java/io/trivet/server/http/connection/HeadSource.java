@@ -84,7 +84,8 @@ final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> 
     private void waitEnded(boolean isGranted) {
         if (isGranted) {
             parser().startTimeout();
-            TurnBudget.afterPoll(next::wakeupReads); // this head's end grants the next, and no socket would be polled meanwhile
+            TurnBudget.afterPoll(
+                    next::wakeupReads); // this head's end grants the next, and no socket would be polled meanwhile
         } else {
             refuse();
         }

@@ -89,7 +89,9 @@ public final class TransactionLists {
                 depth++;
             } else if (token.isStructEnd()) {
                 depth--;
-            } else if (compares && token.isScalarValue() && json.getParsingContext().inObject()) {
+            } else if (compares
+                    && token.isScalarValue()
+                    && json.getParsingContext().inObject()) {
                 if (json.currentName().startsWith("key")) {
                     key = json.getText();
                 } else {

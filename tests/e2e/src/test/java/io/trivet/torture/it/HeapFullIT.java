@@ -3,8 +3,8 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.torture.client.Reply;
 import io.trivet.testing.Poll;
+import io.trivet.torture.client.Reply;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
