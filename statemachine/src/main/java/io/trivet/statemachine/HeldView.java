@@ -121,7 +121,8 @@ public final class HeldView implements AutoCloseable {
      * after {@link Store#replaceWith}.
      */
     public <T> @Nullable T read(Function<StoreView, T> read) {
-        return ifHeld(live -> read.apply(new StoreView(view, live.published(), live.counts(), live.orders(), bytes -> {})));
+        return ifHeld(
+                live -> read.apply(new StoreView(view, live.published(), live.counts(), live.orders(), bytes -> {})));
     }
 
     /** Runs a read. Returns null if the view is closed or the database was replaced. */
