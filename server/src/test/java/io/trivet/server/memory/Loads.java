@@ -382,7 +382,7 @@ final class Loads {
         refused(
                 auth + "UserAdd /v3/auth/user/add",
                 AuthUserAddRequest.getDefaultInstance(),
-                "name: 'mighty' options {no_password: true}");
+                "password: '" + NAME + "'"); // without a name, as hashing takes long
         refused(
                 auth + "UserChangePassword /v3/auth/user/changepw",
                 AuthUserChangePasswordRequest.getDefaultInstance(),

@@ -19,8 +19,8 @@ final class Measurement {
     /** How much the heap of an idle node may vary. */
     private static final long NOISE_BYTES = 384 << 10;
 
-    /** How long a node may keep something of clients that have left. It drops their places at a lock after seconds. */
-    private static final Duration LINGER = Duration.ofSeconds(10);
+    /** How long a node may keep something of clients that have left. Timers keep closed connections for a moment. */
+    private static final Duration LINGER = Duration.ofSeconds(3);
 
     private static final Duration LOOK = Duration.ofMillis(300);
 
