@@ -70,6 +70,9 @@ final class Loads {
     /** The most that the store keeps of lock waiters, which may outlast their clients. */
     private static final long WAITERS = 64 << 20;
 
+    /** Not counted: each long response keeps the key at which it continues. This covers the largest crowd. */
+    private static final long POSITIONS = 48 * (32 << 10);
+
     private static final String LINES = "application/x-ndjson";
 
     private final List<Load> all = new ArrayList<>();
@@ -471,6 +474,8 @@ final class Loads {
     }
 
     private void add(String dimension, Load load) {
-        all.add(load.large(dimension));
+        boolean continuesAtLongKey = dimension.equals("all of long/")
+                || (dimension.equals("long keys") && load.route().contains("lease"));
+        all.add(load.large(dimension).sharing(load.shared() + (continuesAtLongKey ? POSITIONS : 0)));
     }
 }
