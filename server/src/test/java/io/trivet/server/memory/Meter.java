@@ -66,7 +66,10 @@ final class Meter {
 
     private Object respond(String[] words) {
         return switch (words[0]) {
-            case "pause" -> resumed = new CompletableFuture<>();
+            case "pause" -> {
+                resumed = new CompletableFuture<>();
+                yield true;
+            }
             case "resume" -> resumed.complete(null);
             case "settle" -> settle(Duration.parse(words[1])).format();
             case "sample" -> sample().format();
