@@ -150,8 +150,8 @@ public final class RequestMemory {
     }
 
     /**
-     * Counts further copies of what the client has sent, even above the limit. Must be called before the request becomes
-     * long-lived. A later call replaces an earlier one.
+     * Counts further copies of keys or values, even above the limit. A later call replaces an earlier one. Does nothing
+     * once the request is long-lived.
      */
     public synchronized void countCopies(long bytes) {
         if (request != null) {

@@ -88,6 +88,11 @@ public final class RangeReader implements AutoCloseable {
         public boolean isEnd() {
             return isEnd;
         }
+
+        /** The length of the keys that it holds. */
+        public long bytes() {
+            return rest == null ? 0 : rest.boundBytes();
+        }
     }
 
     /**

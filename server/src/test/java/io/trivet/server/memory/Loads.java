@@ -70,9 +70,6 @@ final class Loads {
     /** The most that the store keeps of lock waiters, which may outlast their clients. */
     private static final long WAITERS = 64 << 20;
 
-    /** Not counted: each long response keeps the key at which it continues. This covers the largest crowd. */
-    private static final long POSITIONS = 48 * (32 << 10);
-
     private static final String LINES = "application/x-ndjson";
 
     private final List<Load> all = new ArrayList<>();
@@ -474,8 +471,6 @@ final class Loads {
     }
 
     private void add(String dimension, Load load) {
-        boolean continuesAtLongKey = dimension.equals("all of long/")
-                || (dimension.equals("long keys") && load.route().contains("lease"));
-        all.add(load.large(dimension).sharing(load.shared() + (continuesAtLongKey ? POSITIONS : 0)));
+        all.add(load.large(dimension));
     }
 }

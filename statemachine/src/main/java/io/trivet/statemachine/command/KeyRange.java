@@ -104,6 +104,11 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
         return end != null && Arrays.compareUnsigned(start, end) >= 0;
     }
 
+    /** The length of both bounds together. */
+    public long boundBytes() {
+        return (long) start.length + (end == null ? 0 : end.length);
+    }
+
     /** Compares the bytes of the bounds. */
     @Override
     public boolean equals(@Nullable Object other) {

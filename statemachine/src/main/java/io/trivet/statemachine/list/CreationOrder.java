@@ -72,7 +72,7 @@ public final class CreationOrder {
     private CreationOrder(KeyRange range) {
         this.range = range;
         this.shared = range.end() == null ? 0 : Arrays.mismatch(range.start(), range.end());
-        this.memoryBytes = KEY_BYTES + 2L * range.start().length + (range.end() == null ? 0 : range.end().length);
+        this.memoryBytes = KEY_BYTES + range.start().length + range.boundBytes();
     }
 
     /** Whether a filter selects the first or last created record of a range, and so can use an order. */

@@ -32,6 +32,11 @@ record AuthorizedParts(Body.Parts parts, Authorization authorization) implements
     }
 
     @Override
+    public long positionBytes() {
+        return parts.positionBytes();
+    }
+
+    @Override
     public void close() {
         parts.close();
     }

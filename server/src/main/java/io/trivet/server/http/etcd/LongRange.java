@@ -224,6 +224,11 @@ final class LongRange implements RangeResult {
             return new Encoded<>(part, outline.nextPosition());
         }
 
+        @Override
+        public long positionBytes() {
+            return before.bytes() + position.bytes();
+        }
+
         /** Also discards the kept parts, as the client reads nothing. */
         @Override
         public boolean rewind() {

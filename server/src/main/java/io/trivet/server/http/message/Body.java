@@ -61,6 +61,9 @@ public sealed interface Body {
             return false;
         }
 
+        /** The memory that it keeps until the next part, such as the key at which that begins. */
+        long positionBytes();
+
         /** Releases all resources, whether or not everything was sent. May be called more than once. */
         @Override
         default void close() {}

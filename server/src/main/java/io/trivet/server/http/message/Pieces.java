@@ -90,11 +90,23 @@ public interface Pieces extends Iterable<byte[]> {
     default Body.Parts parts(Runnable close) {
         return new Body.Parts() {
             private @Nullable Iterator<byte[]> pieces;
+            private int longestPiece;
 
             @Override
             public byte @Nullable [] next() {
-                pieces = pieces == null ? iterator() : pieces;
+                pieces = pieces == null ? Iterators.transform(iterator(), this::measured) : pieces;
                 return pieces.hasNext() ? nextPart(pieces) : null;
+            }
+
+            private byte[] measured(byte[] piece) {
+                longestPiece = Math.max(longestPiece, piece.length);
+                return piece;
+            }
+
+            /** A source continues after an element of a piece. */
+            @Override
+            public long positionBytes() {
+                return longestPiece;
             }
 
             @Override

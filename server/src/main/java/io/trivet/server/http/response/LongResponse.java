@@ -117,6 +117,7 @@ final class LongResponse implements ResponseWriter.Listener {
         }
         try {
             byte[] next = body.parts().next();
+            Flow.memory(exchange).countCopies(body.parts().positionBytes());
             taken.resize(Flow.responseBytes(exchange, next == null ? 0 : next.length));
             Threads.execute(thread, () -> made(next, taken));
         } catch (RuntimeException | Error e) {

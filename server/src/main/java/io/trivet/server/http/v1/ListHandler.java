@@ -292,6 +292,11 @@ public final class ListHandler {
         }
 
         @Override
+        public long positionBytes() {
+            return list.range().boundBytes();
+        }
+
+        @Override
         public void close() {
             if (view != null) {
                 view.close();

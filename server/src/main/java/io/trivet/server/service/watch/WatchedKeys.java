@@ -58,7 +58,7 @@ public record WatchedKeys(
 
     /** The total length of their bounds, even where they overlap. */
     private long bytes() {
-        long ofRange = range == null ? 0 : range.start().length + (range.end() == null ? 0 : range.end().length);
+        long ofRange = range == null ? 0 : range.boundBytes();
         return ofRange
                 + Stream.concat(keys.stream(), prefixes.stream())
                         .mapToLong(key -> 2L * key.remaining())

@@ -113,7 +113,7 @@ class BodyShapeIT {
 
     /** Encodes a field of protobuf with up to 16,383 bytes. */
     private static String field(int number, String bytes) {
-        return "%c%c%c%s".formatted(number << 3 | 2, bytes.length() & 0x7F | 0x80, bytes.length() >> 7, bytes);
+        return "%c%c%c%s".formatted((number << 3) | 2, (bytes.length() & 0x7F) | 0x80, bytes.length() >> 7, bytes);
     }
 
     private static byte[] gzip(byte[] plain) throws IOException {
