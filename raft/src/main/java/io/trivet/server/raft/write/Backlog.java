@@ -9,6 +9,8 @@ import java.util.function.Predicate;
  * The queue's lock guards it.
  */
 final class Backlog {
+    private static final int RESERVE_DIVISOR = 8;
+
     /** Roughly how many bytes of large writes may be queued ahead of a small one. */
     private static final long LARGE_BYTES_AHEAD = 1 << 20;
 
@@ -33,12 +35,14 @@ final class Backlog {
     }
 
     /**
-     * An empty backlog takes even a message above the limits. Writes that may be overtaken leave headroom: for small writes, the other
-     * members' windows, and this node's own commands.
+     * An empty backlog takes even a message above the limits. Small writes have a reserve, which large ones cannot fill. Local clients leave
+     * headroom for the other members' windows, and for this node's own commands.
      */
     boolean hasRoomFor(PendingWrite write) {
-        long max = maxBytes + (write.mayBeOvertaken() ? 0 : 4 * SendWindow.BYTES_IN_FLIGHT);
-        return held == 0 || (held + write.writes.size() <= maxWrites && waiting.bytes() + deferred.bytes() < max);
+        long headroom = write.hasLocalValues() ? 0 : 4 * SendWindow.BYTES_IN_FLIGHT;
+        boolean hasMemory = waiting.bytes() + deferred.bytes() < maxBytes + headroom
+                || (write.isSmall() && waiting.smallBytes() < maxBytes / RESERVE_DIVISOR + headroom);
+        return held == 0 || (held + write.writes.size() <= maxWrites && hasMemory);
     }
 
     void add(PendingWrite write) {

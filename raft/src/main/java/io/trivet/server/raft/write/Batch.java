@@ -25,6 +25,7 @@ final class Batch implements Iterable<PendingWrite> {
     private long bytes;
     private long weight;
     private long largeWeight;
+    private long smallBytes;
 
     /** How many of the pending writes need an entry of their own. */
     private int solitary;
@@ -61,6 +62,7 @@ final class Batch implements Iterable<PendingWrite> {
         solitary += write.sharesEntry ? 0 : sign;
         renewing += write.hasRenewal ? sign : 0;
         bytes += (long) sign * write.bytes;
+        smallBytes += write.isSmall() ? (long) sign * write.bytes : 0;
         weight += sign * write.weight;
         largeWeight += write.mayBeOvertaken() ? sign * write.weight : 0;
     }
@@ -75,6 +77,11 @@ final class Batch implements Iterable<PendingWrite> {
 
     long bytes() {
         return bytes;
+    }
+
+    /** The bytes of the {@linkplain PendingWrite#isSmall small} writes. */
+    long smallBytes() {
+        return smallBytes;
     }
 
     /** The sum of {@link PendingWrite#weight}. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * lock guards the fields that change.
  */
 final class PendingWrite {
-    private static final int LARGE_BYTES = 16 << 10;
+    private static final int SMALL_BYTES = 16 << 10;
 
     final List<Write> writes;
 
@@ -95,11 +95,15 @@ final class PendingWrite {
      * MiB at a time. So do a node's own commands, on which locks and expiry depend.
      */
     boolean mayBeOvertaken() {
-        return weight > LARGE_BYTES && hasLocalValues();
+        return !isSmall() && hasLocalValues();
+    }
+
+    boolean isSmall() {
+        return weight <= (long) SMALL_BYTES * writes.size();
     }
 
     /** Whether it carries values from a client of this node. */
-    private boolean hasLocalValues() {
+    boolean hasLocalValues() {
         Command command = writes.get(0).command();
         return !isForwarded
                 && (command instanceof Command.Put

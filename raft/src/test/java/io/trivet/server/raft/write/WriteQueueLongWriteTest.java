@@ -3,6 +3,7 @@ package io.trivet.server.raft.write;
 import static io.trivet.server.raft.write.TestQueue.SELF;
 import static io.trivet.server.raft.write.TestQueue.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
@@ -34,6 +35,17 @@ class WriteQueueLongWriteTest extends WriteQueueFixture {
             sent.get(i).end();
             pass(WriteQueue.RETRY);
         }
+    }
+
+    @Test
+    void when_forwardedLargeWritesHaveFilledTheQueue_then_aSmallOneIsAccepted() {
+        node.elect(TestQueue.SELF);
+        propose(put(1, 4 << 20));
+        for (int follower = 0; follower < 4; follower++) {
+            receive(List.of(put(2 + follower, 7 << 20)));
+        }
+
+        assertFalse(propose(put(9)).isDone());
     }
 
     @Test
