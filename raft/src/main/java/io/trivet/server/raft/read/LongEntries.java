@@ -15,6 +15,9 @@ public final class LongEntries {
     /** An entry is long once it has taken this time. */
     static final Duration LONG = Duration.ofMillis(100);
 
+    /** The most that counts as progress between two reports. For the rest of a longer gap, the store has stalled. */
+    private static final Duration MAX_GAP = Duration.ofSeconds(1);
+
     private final Scheduler scheduler;
 
     private long index;
@@ -38,7 +41,7 @@ public final class LongEntries {
         }
         boolean isLong = now - beganAt > LONG.toNanos();
         if (isLong) {
-            totalNanos.addAndGet(now - reportedAt);
+            totalNanos.addAndGet(Math.min(now - reportedAt, MAX_GAP.toNanos()));
             advancedAt = now;
         }
         reportedAt = now;

@@ -196,7 +196,8 @@ final class ReadBarrier {
                 requeue(served);
                 retryLater.execute(this::startRound);
             }
-            case NO_LEADER -> {
+            case NO_LEADER -> { // reads do not wait now, so a long entry is no excuse
+                contactAt = longEntries.nanoTimeWithout() - (scheduler.nanoTime() - confirmedAt);
                 startRound();
                 fail(served, FailureException.noLeader("the cluster has no leader now"));
             }

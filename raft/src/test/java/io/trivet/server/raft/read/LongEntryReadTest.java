@@ -37,6 +37,7 @@ class LongEntryReadTest {
     private AppliedProgress progress;
     private ReadBarrier barrier;
     private long readIndex;
+    private boolean hasLeader = true;
 
     @BeforeEach
     void confirmOnce(@TempDir Path directory) {
@@ -49,6 +50,10 @@ class LongEntryReadTest {
     }
 
     private void round(Consumer<Result> done) {
+        if (!hasLeader) {
+            done.accept(Result.NO_LEADER);
+            return;
+        }
         progress.indexes()
                 .awaitUntil(Deadline.after(ROUND_TIMEOUT, LONGEST, clock), readIndex)
                 .whenComplete((applied, late) -> done.accept(late == null ? Result.CONFIRMED : Result.RETRY));
@@ -99,6 +104,24 @@ class LongEntryReadTest {
 
         assertTrue(read.isCompletedExceptionally());
         assertEquals(6, barrier.timeWithoutContact().toSeconds());
+    }
+
+    @Test
+    void when_anEntryGoesOnAfterAStall_then_theStallStillCounts() {
+        progress.entryAdvanced(COMMITTED);
+        pass(60, tick -> {});
+        progress.entryAdvanced(COMMITTED);
+
+        assertEquals(59, barrier.timeWithoutContact().toSeconds());
+    }
+
+    @Test
+    void when_aRoundFindsNoLeader_then_aLongEntryDoesNotKeepTheNodeInContact() {
+        hasLeader = false;
+        pass(60, tick -> progress.entryAdvanced(COMMITTED));
+
+        assertTrue(read(LONGEST).isCompletedExceptionally());
+        assertEquals(60, barrier.timeWithoutContact().toSeconds());
     }
 
     @Test
