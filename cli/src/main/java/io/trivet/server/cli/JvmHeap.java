@@ -1,5 +1,6 @@
 package io.trivet.server.cli;
 
+import com.sun.management.GarbageCollectionNotificationInfo;
 import io.trivet.server.Heap;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -10,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.management.Notification;
 import javax.management.NotificationEmitter;
+import javax.management.openmbean.CompositeData;
 
 /** Measures what the garbage collector leaves of this JVM's heap, on the JVM's notification thread. */
 final class JvmHeap implements Heap {
@@ -31,17 +34,27 @@ final class JvmHeap implements Heap {
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (List.of(collector.getMemoryPoolNames()).containsAll(names)
                     && collector instanceof NotificationEmitter whole) {
-                whole.addNotificationListener((collection, none) -> collected(listener), null, null);
+                whole.addNotificationListener(
+                        (collection, none) -> collected(isFull(collection), listener), null, null);
             }
         }
     }
 
-    private void collected(Listener listener) {
+    private static boolean isFull(Notification collection) {
+        return GarbageCollectionNotificationInfo.from((CompositeData) collection.getUserData())
+                .getGcAction()
+                .equals("end of major GC");
+    }
+
+    /** @param isFull false for a collection that leaves garbage, as most of G1's do; it cannot prove that the heap is nearly full */
+    private void collected(boolean isFull, Listener listener) {
         long used = pools.stream()
                 .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                 .sum();
         boolean isNearlyFull = used > Runtime.getRuntime().maxMemory() / 100 * NEARLY_FULL_PERCENT;
-        listener.collected(isNearlyFull);
+        if (isFull || !isNearlyFull) {
+            listener.collected(isNearlyFull);
+        }
         if (isNearlyFull && isCollectionDue.compareAndSet(false, true)) {
             AFTER_A_WHILE.execute(
                     () -> { // a node that refuses its clients may not collect by itself for long
