@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.etcd.LeaseGrantRequest;
+import io.trivet.etcd.LeaseGrantResponse;
+import io.trivet.etcd.LeaseKeepAliveRequest;
+import io.trivet.etcd.LeaseKeepAliveResponse;
 import io.trivet.etcd.WatchResponse;
 import io.trivet.testing.RawHttp2;
 import java.io.IOException;
@@ -91,6 +95,27 @@ class HeapBreakerTest {
             heap.get().collected(true);
             node.awaitMetric("trivet_reads_waiting 0.0");
         }
+    }
+
+    @Test
+    void when_theHeapIsNearlyFull_then_leasesAreRenewed_onOldStreamsAndNewOnes() throws Exception {
+        try (RawGrpc client = new RawGrpc(node.port())) {
+            LeaseGrantRequest grant =
+                    LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build();
+            client.call("/etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.parser());
+            int stream = client.begin(RawGrpc.KEEP_ALIVE);
+            renew(client, stream);
+
+            heap.get().collected(true);
+
+            renew(client, stream);
+            renew(client, client.begin(RawGrpc.KEEP_ALIVE));
+        }
+    }
+
+    private static void renew(RawGrpc client, int stream) throws IOException {
+        client.send(stream, LeaseKeepAliveRequest.newBuilder().setID(7).build());
+        assertTrue(client.next(stream).as(LeaseKeepAliveResponse.parser()).getTTL() > 0);
     }
 
     private static void watch(RawGrpc client, int stream, int watches) throws IOException {

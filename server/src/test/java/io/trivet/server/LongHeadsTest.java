@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,7 @@ class LongHeadsTest {
     private static final String PATH = "/v1/kv/" + "%C3%A4".repeat(16_000);
     private static final String BEGINNING = "GET " + PATH.substring(0, 30_000);
     private static final String REST = PATH.substring(30_000) + " HTTP/1.1\r\nHost: x\r\n\r\n";
+    private static final String LARGE = " ".repeat(3_500_000) + "{\"then\":[{\"op\":\"get\",\"key\":\"k\"}]}";
     private static final int CONTINUATION = 9;
     private static final int SIX_HEADS = 6 << 20;
 
@@ -81,14 +83,50 @@ class LongHeadsTest {
         start("http.request_header_timeout=1m");
         List<RawHttp> stalled = begin(6);
         RawHttp other = connect();
-        String large = " ".repeat(3_500_000) + "{\"then\":[{\"op\":\"get\",\"key\":\"k\"}]}";
 
-        other.send("POST /v1/txn HTTP/1.1\r\nHost: x\r\nContent-Length: " + large.length() + "\r\n\r\n" + large);
+        other.send("POST /v1/txn HTTP/1.1\r\nHost: x\r\nContent-Length: " + LARGE.length() + "\r\n\r\n" + LARGE);
 
         assertEquals(200, other.read().status());
         RawHttp.Answer refusal = stalled.getFirst().read();
         assertEquals(503, refusal.status());
         assertTrue(refusal.text().contains("\"outcome\":\"not_applied\""), refusal::text);
+    }
+
+    /** They drain at once, and not a few at each check for closed connections. */
+    @Test
+    void when_clientsLeaveWithinTheirHeads_then_othersAreServed() throws Exception {
+        start();
+        for (RawHttp head : begin(300)) {
+            head.close();
+        }
+
+        assertEquals(200, node.status("POST", "/v1/txn?timeout=20s", LARGE));
+    }
+
+    @Test
+    void when_aLongHeadIsRefused_then_itHoldsNoReservationWhileItsBodyIsAwaited() throws Exception {
+        start();
+        RawHttp client = connect();
+
+        client.send("PUT " + PATH + " HTTP/1.1\r\nHost: x\r\nContent-Length: 9999999\r\n\r\n");
+
+        assertEquals(413, client.read().status());
+        assertEquals(0, node.metric(MEMORY));
+    }
+
+    @Test
+    void when_largePutsArePipelinedWithOtherRequests_then_allAreServed() throws Exception {
+        start();
+        String put = "PUT " + PATH + " HTTP/1.1\r\nHost: x\r\nContent-Length: 900000\r\n\r\n" + "v".repeat(900_000);
+        String head = "HEAD " + PATH + " HTTP/1.1\r\nHost: x\r\n\r\n"; // a thread for large reads responds
+        RawHttp client = connect();
+
+        Thread.startVirtualThread(() -> assertDoesNotThrow(() -> client.send((put + head).repeat(3))));
+
+        for (int i = 0; i < 3; i++) {
+            assertEquals(i == 0 ? 201 : 204, client.read().status());
+            assertEquals(200, client.read(true).status());
+        }
     }
 
     @Test
@@ -107,6 +145,9 @@ class LongHeadsTest {
 
         client.await(RawHttp2.HEADERS, 1);
         node.awaitMetric(MEMORY + " 0.0");
+        client.send(RawHttp2.HEADERS, RawHttp2.END_STREAM, 3, block.substring(0, 10_000));
+        client.send(CONTINUATION, 0, 3, block.substring(10_000, 20_000));
+        Poll.until(() -> node.metric(MEMORY) > 20_000); // until the connection closes
     }
 
     private void start(String... settings) throws Exception {

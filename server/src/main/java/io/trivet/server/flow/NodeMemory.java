@@ -44,14 +44,14 @@ public final class NodeMemory {
         this.warnings = new Throttle(scheduler, Duration.ofMinutes(1));
         this.budget = budget;
         long maxLasting = budget.maxLastingBytes();
-        this.lasting = new Quota(() -> isHeapFull ? 0 : maxLasting);
+        this.lasting = new Quota(() -> maxLasting, this::isHeapFull);
         this.requests = new Pool(yielding(budget::transferBytes), FlowLimits.requestBytes(FlowLimits.SMALL_BYTES));
         this.transactions = new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES);
         this.responses =
                 new Pool(yielding(budget::transferBytes), FlowLimits.SMALL_BYTES + FlowLimits.FRAME_BUFFER_BYTES);
         this.sorts = new Pool(yielding(budget::sortBytes), FlowLimits.SMALL_BYTES);
         this.order = List.of(requests, transactions, sorts, responses);
-        this.buffers = new Quota(yielding(budget::bufferBytes));
+        this.buffers = new Quota(yielding(budget::bufferBytes), this::isHeapFull);
         this.lastingBodies = new Quota(budget.transferBytes() / FlowLimits.BODY_COPIES);
     }
 
@@ -69,7 +69,7 @@ public final class NodeMemory {
         return order.indexOf(held) < order.indexOf(awaited);
     }
 
-    /** Whether the heap is nearly full. Large requests, streams, watches and waiters are then refused. */
+    /** Whether the heap is nearly full. Large requests, watches, waiters and streams other than of renewals are then refused. */
     public boolean isHeapFull() {
         return isHeapFull;
     }

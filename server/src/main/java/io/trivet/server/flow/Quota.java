@@ -1,33 +1,39 @@
 package io.trivet.server.flow;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts bytes against a limit, for users that cannot wait for memory. Thread-safe. */
 public final class Quota {
     private final LongSupplier limit;
+
+    /** Whether nothing is spare, whatever is counted. */
+    private final BooleanSupplier isHeapFull;
+
     private final AtomicLong used = new AtomicLong();
 
     /** The quota of which this is a {@link #part}; null if it is a whole one. */
     private final @Nullable Quota whole;
 
     public Quota(long limit) {
-        this(() -> limit);
+        this(() -> limit, () -> false);
     }
 
-    Quota(LongSupplier limit) {
-        this(limit, null);
+    Quota(LongSupplier limit, BooleanSupplier isHeapFull) {
+        this(limit, isHeapFull, null);
     }
 
-    private Quota(LongSupplier limit, @Nullable Quota whole) {
+    private Quota(LongSupplier limit, BooleanSupplier isHeapFull, @Nullable Quota whole) {
         this.limit = limit;
+        this.isHeapFull = isHeapFull;
         this.whole = whole;
     }
 
     /** Returns a quota that takes from this one, and counts only what one user has taken. */
     Quota part() {
-        return new Quota(limit, this);
+        return new Quota(limit, isHeapFull, this);
     }
 
     public long used() {
@@ -45,7 +51,7 @@ public final class Quota {
 
     /** Takes bytes if that leaves the reserve free. */
     public boolean tryTakeSpare(long bytes) {
-        return tryTake(bytes, limit() - limit() / FlowLimits.RESERVE_DIVISOR);
+        return !isHeapFull.getAsBoolean() && tryTake(bytes, limit() - limit() / FlowLimits.RESERVE_DIVISOR);
     }
 
     private boolean tryTake(long bytes, long max) {

@@ -43,8 +43,10 @@ public final class RequestMemory {
     private Pool.@Nullable Reservation response;
     private volatile @Nullable CompletableFuture<Pool.@Nullable Reservation> wait;
 
+    /** The quota in which a long-lived request counts; otherwise null. */
+    private @Nullable Quota lastingIn;
+
     private boolean isGrowing;
-    private boolean isLasting;
     private boolean isWorking;
     private boolean isExchangeComplete;
 
@@ -203,16 +205,34 @@ public final class RequestMemory {
      * Idempotent.
      */
     public synchronized boolean tryStay() {
-        if (isLasting) {
-            return true;
-        } else if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
+        return lastingIn != null || (!memory.isHeapFull() && tryStayIn(connection.lasting()));
+    }
+
+    /**
+     * Like {@link #tryStay}, for a stream of renewals, on which locks depend. It is admitted while the heap is full, and
+     * is then no reason to close its connection.
+     */
+    public synchronized boolean tryStayForRenewals() {
+        return lastingIn != null || tryStayIn(memory.lasting());
+    }
+
+    private boolean tryStayIn(Quota quota) {
+        if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
             return false;
-        } else if (!connection.lasting().tryTake(bytesWith(bodyBytes))) {
+        } else if (!quota.tryTake(bytesWith(bodyBytes))) {
             memory.lastingBodies.release(lastingBodyBytes());
             return false;
         }
-        becomeLasting();
+        becomeLasting(quota);
         return true;
+    }
+
+    /** Gives up what a long head has reserved for a body, if the response comes first. The body may take long to discard. */
+    public synchronized void beforeResponse() {
+        Pool.Reservation ofHead = head;
+        if (ofHead != null && !tryStay()) {
+            ofHead.resize(bytesWith(0));
+        }
     }
 
     /** Like {@link #tryStay}, for a request that did not ask to stay. Its body must not take the memory of lock waiters. */
@@ -222,10 +242,10 @@ public final class RequestMemory {
 
     /** Makes the request long-lived even above the quota, as another limit has admitted it. */
     public synchronized void stay() {
-        if (!isLasting) {
+        if (lastingIn == null) {
             memory.lastingBodies.take(lastingBodyBytes());
             connection.lasting().take(bytesWith(bodyBytes));
-            becomeLasting();
+            becomeLasting(connection.lasting());
         }
     }
 
@@ -233,10 +253,10 @@ public final class RequestMemory {
         return isSmall(bodyBytes) ? 0 : Math.min(bodyBytes, memory.lastingBodies.limit());
     }
 
-    private void becomeLasting() {
+    private void becomeLasting(Quota quota) {
         releaseRequest();
         releaseResponse();
-        isLasting = true;
+        lastingIn = quota;
         releaseIfOver();
     }
 
@@ -366,10 +386,10 @@ public final class RequestMemory {
             memory.buffers.release(bufferedBytes);
             bufferedBytes = 0;
         }
-        if (isLasting) {
-            isLasting = false;
+        if (lastingIn != null) {
             memory.lastingBodies.release(lastingBodyBytes());
-            connection.lasting().release(bytesWith(bodyBytes));
+            lastingIn.release(bytesWith(bodyBytes));
+            lastingIn = null;
         }
     }
 

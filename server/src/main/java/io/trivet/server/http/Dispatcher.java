@@ -269,6 +269,7 @@ final class Dispatcher implements HttpHandler {
         Response sent = path.equals(Routes.WATCH) ? WatchHandler.forBrowser(exchange, response) : response;
         ErrorFormat errors = errors(exchange, path);
         load.responding(exchange, sent);
+        Flow.memory(exchange).beforeResponse();
         Response reserved = responder.reserve(exchange, sent, write, errors);
         boolean isLarge = Flow.memory(exchange).holdsTransaction();
         if (audit == null) {

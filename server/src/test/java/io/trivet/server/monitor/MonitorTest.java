@@ -409,6 +409,7 @@ class MonitorTest {
         b.gauge("trivet.disk.free.bytes", 1 << 30);
         b.gauge("trivet.store.writes.stopped", 1);
         b.metrics.counter("trivet.snapshot.failures", "").increment();
+        b.metrics.counter("trivet.heap.full", "").increment();
         b.metrics.counter("trivet.audit.lines", "", "result", "dropped").increment();
         for (int round = 0; round < 36; round++) {
             List.of(401, 429, 503).forEach(status -> b.answer(2, "GET", "/get", status, ofMillis(1)));

@@ -51,7 +51,6 @@ public final class ClientConnection {
     private final HttpOpenListener undertow;
     private final Duration bodyTimeout;
     private final ConnectionActivity activity;
-    private final Link link = new Link();
     private volatile @Nullable Http2Start http2Start;
     private @Nullable Http2Source http2Source;
     private @Nullable Http2Sink http2Sink;
@@ -89,7 +88,7 @@ public final class ClientConnection {
         this.activity = new ConnectionActivity(scheduler);
         this.socket = SocketSource.of(channel);
         this.streams = new Http2Streams(activity);
-        this.transfers = new Transfers(scheduler, memory, timeouts, link);
+        this.transfers = new Transfers(scheduler, memory, timeouts, new Link());
         int maxHeadBytes = undertow.getUndertowOptions()
                 .get(UndertowOptions.MAX_HEADER_SIZE, UndertowOptions.DEFAULT_MAX_HEADER_SIZE);
         this.head = new HeadMemory(transfers, maxHeadBytes, this::headStalled);
@@ -264,16 +263,12 @@ public final class ClientConnection {
         }
     }
 
-    /** Frees what the connection holds, once it is closed. May be called on any thread. */
-    void release() {
-        link.execute(head::release);
-    }
-
     /** Must be called when a request has completed. */
     public static void requestEnds(HttpServerExchange exchange) {
         if (isHttp1(exchange)) {
             ClientConnection client = of(exchange);
             client.activity.ends();
+            exchange.setDispatchExecutor(exchange.getIoThread()); // or a pipelined request would begin on this thread
             if (client.malformed != null) {
                 client.malformed.expectNext();
             }

@@ -275,7 +275,6 @@ public final class ClientConnections {
                 open.stream().filter(client -> !client.isOpen()).toList()) {
             if (open.remove(closed)) { // another thread may have been first
                 memory.lasting().release(FlowLimits.CONNECTION_BYTES);
-                closed.release();
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.http.connection;
 
+import io.trivet.server.concurrent.Threads;
 import io.trivet.server.flow.HeadMemory;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HeadParser;
@@ -39,6 +40,8 @@ final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> 
     /** Null until the first read, which is that of a head. */
     private @Nullable HeadParser parser;
 
+    private boolean releasesAtClose;
+
     HeadSource(StreamConnection connection, HeadMemory head) {
         super(connection.getSourceChannel().getConduit());
         this.connection = connection;
@@ -59,6 +62,12 @@ final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> 
         HttpServerExchange unfinished = parser().unfinished();
         if (unfinished == null) {
             return next.read(into);
+        }
+        if (!releasesAtClose) {
+            releasesAtClose = true;
+            unfinished
+                    .getConnection()
+                    .addCloseListener(closed -> Threads.execute(connection.getIoThread(), head::release));
         }
         Flow.dropParsedParameters(unfinished);
         if (!head.arrived(parser().length())) {

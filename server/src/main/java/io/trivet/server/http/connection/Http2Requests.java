@@ -90,6 +90,7 @@ public final class Http2Requests extends Http2Channel {
         this.streams = client.streams;
         this.sink = sink;
         this.pings = new BandwidthPings(getIoThread(), sink);
+        addCloseTask(closed -> client.head.release());
     }
 
     /** The connection of a request; null over HTTP/1. */

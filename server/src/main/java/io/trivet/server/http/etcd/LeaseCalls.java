@@ -77,7 +77,7 @@ final class LeaseCalls {
                 (request, stream) -> {
                     Request lasting =
                             request.withAuthorization(request.authorization().lasting());
-                    PendingMemory memory = new PendingMemory(request.lastingMemory());
+                    PendingMemory memory = PendingMemory.ofRenewals(request.lastingMemory());
                     return new KeepAliveCall(stream, memory, message -> renew(lasting, message));
                 });
         methods.addPaged(

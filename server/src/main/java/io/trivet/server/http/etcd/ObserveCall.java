@@ -153,6 +153,7 @@ final class ObserveCall implements StreamedCall<LeaderRequest> {
     @Override
     public void closed() {
         isClosed = true;
+        memory.close();
         if (watch != null) {
             watch.close();
         }

@@ -319,6 +319,11 @@ public final class Request {
         return Flow.memory(exchange).tryStay();
     }
 
+    /** See {@link io.trivet.server.flow.RequestMemory#tryStayForRenewals}. */
+    public boolean tryStayForRenewals() {
+        return Flow.memory(exchange).tryStayForRenewals();
+    }
+
     /** See {@link io.trivet.server.flow.RequestMemory#beforeWait}. */
     public void beforeWait(Pool awaited) {
         Flow.memory(exchange).beforeWait(awaited);

@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a planted leak: each request takes far more memory than flow control counts. */
 @Tag("gate:limits")
@@ -29,9 +30,12 @@ class HeapFullIT {
     private static final byte[] POLL =
             "GET /v1/kv/none?wait=60s HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-    @Test
-    void when_uncountedMemoryFillsTheHeap_then_theNodeStaysUp_raisesAnAlert_andRecovers() throws IOException {
-        ClusterSpec spec = ClusterSpec.of("heap-full", 1).withJavaOptions("-Xmx128m " + agent("uncounted-memory"));
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-XX:+UseG1GC "})
+    void when_uncountedMemoryFillsTheHeap_then_theNodeStaysUp_raisesAnAlert_andRecovers(String collector)
+            throws IOException {
+        ClusterSpec spec =
+                ClusterSpec.of("heap-full", 1).withJavaOptions(collector + "-Xmx128m " + agent("uncounted-memory"));
         try (LocalCluster cluster = Clusters.start(spec)) {
             NodeProcess node = cluster.nodes().get(0);
             List<Socket> polls = new ArrayList<>();

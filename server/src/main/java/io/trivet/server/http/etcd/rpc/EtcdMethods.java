@@ -199,7 +199,8 @@ public final class EtcdMethods {
      */
     private static CompletableFuture<Response> lasting(Signature signature, Request request, Response stream) {
         CompletableFuture<Response> allowed = allowed(signature, request, stream);
-        if (!request.tryStay()) {
+        boolean renews = signature.isWrite(); // no other stream writes
+        if (!(renews ? request.tryStayForRenewals() : request.tryStay())) {
             throw EtcdErrors.forNextNode(EtcdErrors.TOO_MANY_REQUESTS).exception();
         }
         return allowed;

@@ -11,11 +11,25 @@ public final class PendingMemory implements AutoCloseable {
     private static final long COVERED_BYTES = FlowLimits.REQUEST_BYTES / 2;
 
     private final Quota quota;
+
+    /** How much passes although the quota is full. */
+    private final long assuredBytes;
+
     private long bytes;
     private boolean isClosed;
 
     public PendingMemory(Quota quota) {
+        this(quota, FlowLimits.SMALL_BYTES);
+    }
+
+    private PendingMemory(Quota quota, long assuredBytes) {
         this.quota = quota;
+        this.assuredBytes = assuredBytes;
+    }
+
+    /** Counts renewals, and refuses none: etcd's client sends all that are due at once, and would lose its locks. */
+    public static PendingMemory ofRenewals(Quota quota) {
+        return new PendingMemory(quota, Long.MAX_VALUE);
     }
 
     /**
@@ -26,8 +40,8 @@ public final class PendingMemory implements AutoCloseable {
     public void take(int length) {
         long after = bytes + FlowLimits.messageBytes(length);
         long more = inQuota(after) - inQuota(bytes);
-        if (more > 0 && after <= FlowLimits.SMALL_BYTES) {
-            quota.take(more); // renewals must pass
+        if (more > 0 && after <= assuredBytes) {
+            quota.take(more);
         } else if (more > 0 && !quota.tryTake(more)) {
             throw EtcdErrors.TOO_MANY_PENDING.exception();
         }

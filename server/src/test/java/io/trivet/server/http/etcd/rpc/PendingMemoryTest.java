@@ -20,6 +20,18 @@ class PendingMemoryTest {
     }
 
     @Test
+    void when_quotaIsFull_then_allRenewalsPass_andCount() {
+        Quota quota = new Quota(0);
+        PendingMemory memory = PendingMemory.ofRenewals(quota);
+
+        for (int i = 0; i < OrderedResponses.MAX_PENDING; i++) {
+            memory.take(0);
+        }
+
+        assertTrue(quota.used() > 10 << 20);
+    }
+
+    @Test
     void when_callIsClosed_then_lateMessagesLeaveTheQuotaAlone() {
         Quota quota = new Quota(1 << 20);
         PendingMemory memory = new PendingMemory(quota);
