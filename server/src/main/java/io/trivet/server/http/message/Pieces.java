@@ -103,7 +103,7 @@ public interface Pieces extends Iterable<byte[]> {
                 return piece;
             }
 
-            /** A source continues after an element of a piece. */
+            // A source continues after an element of a piece.
             @Override
             public long positionBytes() {
                 return longestPiece;
