@@ -77,7 +77,10 @@ final class Measurement {
         this.idle = awaitRelease();
     }
 
-    /** Runs a load. If it has faults, it runs once more: a cache fills only once, but a fault repeats. */
+    /**
+     * Runs a load. If it has faults, it runs once more, and is given time: a cache fills only once, and a node that waits for its
+     * disk looks idle for a moment, but a fault repeats.
+     */
     List<String> faults(Case one) throws IOException {
         Load load = one.load();
         if (load.outcome() != Outcome.WAITS && isServed(load, one.protocol()) != (load.outcome() == Outcome.SERVED)) {
@@ -86,7 +89,9 @@ final class Measurement {
         if (one.scale().requests() == 1) {
             return List.of();
         }
-        return run(one, Duration.ZERO).isEmpty() ? List.of() : run(one, LINGER);
+        Scale scale = one.scale();
+        Case calm = new Case(load, one.protocol(), new Scale(scale.requests(), scale.bytes(), scale.heldFrom(), LOOK));
+        return run(one, Duration.ZERO).isEmpty() ? List.of() : run(calm, LINGER);
     }
 
     private boolean isServed(Load load, Protocol protocol) throws IOException {
