@@ -102,6 +102,9 @@ class PagedResponsesTest {
         AuthRoleListResponse.Builder listed = AuthRoleListResponse.newBuilder();
         JsonFormat.parser().merge(send("POST", "/v3/auth/role/list", "{}"), listed);
         assertEquals(roles, listed.getRolesList());
+        RawHttp.Answer beforeClose =
+                RawHttp.ask(node.port(), "POST", "/v3/auth/role/list", "{}", "Authorization", "Bearer " + ROOT);
+        assertEquals("chunked", beforeClose.header("Transfer-Encoding"), "its client can tell an abort from the end");
     }
 
     @Test

@@ -146,6 +146,9 @@ public final class Responder {
             sender.send(whole.bytes());
         } else if (body instanceof Body.InParts parts) {
             putTrailers(exchange, parts.trailers());
+            if (exchange.isHttp11()) { // also before a close, or an aborted response would look complete
+                exchange.getResponseHeaders().put(Headers.TRANSFER_ENCODING, Headers.CHUNKED.toString());
+            }
             LongResponse.send(exchange, parts, limits);
         } else if (body instanceof Body.Whole whole) {
             exchange.getResponseSender().send(ByteBuffer.wrap(whole.bytes()));
