@@ -1,6 +1,5 @@
 package io.trivet.server.cli;
 
-import com.sun.management.GarbageCollectionNotificationInfo;
 import io.trivet.server.Heap;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -41,9 +40,7 @@ final class JvmHeap implements Heap {
     }
 
     private static boolean isFull(Notification collection) {
-        return GarbageCollectionNotificationInfo.from((CompositeData) collection.getUserData())
-                .getGcAction()
-                .equals("end of major GC");
+        return "end of major GC".equals(((CompositeData) collection.getUserData()).get("gcAction"));
     }
 
     /** @param isFull false for a collection that leaves garbage, as most of G1's do; it cannot prove that the heap is nearly full */
