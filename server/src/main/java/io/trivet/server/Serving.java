@@ -92,7 +92,8 @@ final class Serving {
                 whileServing,
                 metrics);
         ReadService reads = new ReadService(access);
-        WriteService writes = new WriteService(access);
+        WriteService writes = new WriteService(
+                access, config.limits().maxKeyBytes() + config.limits().maxValueBytes());
         // Closed after the drain, which waits for the lists that are being sent.
         ListService lists = local.opened(
                 new ListService(scheduler, access, store, config.limits().maxLists()));

@@ -19,22 +19,26 @@ import java.util.function.Supplier;
 
 /**
  * Admits the writes that return records. Such a write cannot be refused once it is applied, so memory for its response
- * is reserved before it is proposed. The size is measured by a linearizable read of the same records. A few writes at a
- * time skip that read while memory is ample. All failures here mean that the write was not proposed. Thread-safe; no
+ * is reserved before it is proposed. The size is measured by a linearizable read of the same records. On a follower that
+ * takes a round trip, so writes skip it while the largest results that they could have would fit into memory. All failures here mean that the write was not proposed. Thread-safe; no
  * method blocks.
  */
 final class ReturningWrites {
     private final StoreAccess access;
     private final Pool responses;
+    private final int maxRecordBytes;
+
+    /** In KiB: the largest possible results of the writes in flight that were not measured. */
     private final Semaphore unmeasured;
 
     /** Completes large results. An I/O thread would read no requests while it encoded one after another. */
     private final Executor largeResults;
 
-    ReturningWrites(StoreAccess access) {
+    ReturningWrites(StoreAccess access, int maxRecordBytes) {
         this.access = access;
         this.responses = access.memory().responses();
-        this.unmeasured = new Semaphore((int) (responses.limit() / FlowLimits.RESULT_BYTES) + 1);
+        this.maxRecordBytes = maxRecordBytes;
+        this.unmeasured = new Semaphore(kibibytes(responses.limit() + FlowLimits.RESULT_BYTES));
         this.largeResults = access.scheduler.pool("trivet-large-results", 2);
     }
 
@@ -62,10 +66,11 @@ final class ReturningWrites {
             WriteService.ResponseMemory memory,
             Proposer proposal) {
         Deadline deadline = deadlines.get();
-        if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire()) {
+        int largest = kibibytes(largestResult(write));
+        if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire(largest)) {
             return CompletableFuture.completedFuture(0L)
                     .thenCompose(bytes -> proposal.propose(bytes, deadline))
-                    .whenComplete((outcome, failure) -> unmeasured.release());
+                    .whenComplete((outcome, failure) -> unmeasured.release(largest));
         }
         return measure(write, deadline, thread)
                 .thenComposeAsync(
@@ -73,6 +78,18 @@ final class ReturningWrites {
                                 ? proposal.propose(bytes, deadline.postponedTo(access.scheduler.nanoTime()))
                                 : whenReserved(bytes, memory, () -> proposal.propose(bytes, deadlines.get())),
                         task -> Threads.execute(thread, task));
+    }
+
+    /** The memory of a result whose records are as long as allowed, with a copy while it is encoded. */
+    private long largestResult(Command write) {
+        List<Operation> reads = reads(write).then();
+        return reads.stream().anyMatch(Operation::hasRange)
+                ? FlowLimits.RESULT_BYTES
+                : Math.min(FlowLimits.RESULT_BYTES, 2L * reads.size() * maxRecordBytes);
+    }
+
+    private static int kibibytes(long bytes) {
+        return Math.toIntExact(Math.ceilDiv(bytes, 1 << 10));
     }
 
     private CompletableFuture<Long> measure(Command write, Deadline deadline, Executor thread) {

@@ -25,9 +25,10 @@ public final class WriteService {
     private final StoreAccess access;
     private final ReturningWrites returning;
 
-    public WriteService(StoreAccess access) {
+    /** @param maxRecordBytes the longest key and value together */
+    public WriteService(StoreAccess access, int maxRecordBytes) {
         this.access = access;
-        this.returning = new ReturningWrites(access);
+        this.returning = new ReturningWrites(access, maxRecordBytes);
     }
 
     /** Reserves memory for the response to a write. */

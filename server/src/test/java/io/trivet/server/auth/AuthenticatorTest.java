@@ -118,7 +118,11 @@ class AuthenticatorTest {
         configure(settings);
         StoreAccess access = log.access(clock, 10);
         authenticator.use(new TokenService(
-                access, new WriteService(access), store, Duration.ZERO, () -> Instant.ofEpochMilli(wallMillis)));
+                access,
+                new WriteService(access, 1 << 20),
+                store,
+                Duration.ZERO,
+                () -> Instant.ofEpochMilli(wallMillis)));
     }
 
     /** The cluster commits a command that this node does not have yet. */

@@ -55,7 +55,8 @@ class OpenAccessTest {
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         StoreAccess access = log.access(new ManualScheduler(), 10);
         open = new OpenAccess(
-                new TokenService(access, new WriteService(access), store, Duration.ZERO, InstantSource.system()),
+                new TokenService(
+                        access, new WriteService(access, 1 << 20), store, Duration.ZERO, InstantSource.system()),
                 false);
     }
 

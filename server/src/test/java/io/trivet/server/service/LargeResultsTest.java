@@ -103,7 +103,7 @@ class LargeResultsTest {
     private void use(StoreAccess given) {
         access = given;
         reads = new ReadService(given);
-        writes = new WriteService(given);
+        writes = new WriteService(given, 1 << 20);
     }
 
     @Test

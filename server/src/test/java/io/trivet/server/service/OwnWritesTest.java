@@ -69,7 +69,7 @@ class OwnWritesTest {
             Command write = new Command.Expire(List.of(), List.of());
             assertEquals(
                     7,
-                    new WriteService(access)
+                    new WriteService(access, 1 << 20)
                             .write(new Write(write), Duration.ofSeconds(9), Runnable::run)
                             .join()
                             .revision());

@@ -16,6 +16,7 @@ import io.trivet.statemachine.storage.StoreOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Many writes return a record that the follower's store does not have yet. */
 class ReturningWritesTest {
@@ -39,9 +42,10 @@ class ReturningWritesTest {
     private Store store;
 
     private AppliedLog log;
+    private WriteService service;
 
     @BeforeEach
-    void writeAtAFollower(@TempDir Path folder) {
+    void follow(@TempDir Path folder) {
         store = Store.open(folder, "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         log = new AppliedLog(store) {
             @Override
@@ -57,15 +61,28 @@ class ReturningWritesTest {
             }
         };
         log.leader = false;
-        WriteService service = new WriteService(log.access(new ManualScheduler(), WRITES));
-        Write write = new Write(new Command.Transaction(List.of(), List.of(new Operation.Get(KEY)), List.of()));
+        service = new WriteService(log.access(new ManualScheduler(), WRITES), 1_536 << 10);
+    }
+
+    private void write(int records) {
+        List<Operation> gets = Collections.nCopies(records, new Operation.Get(KEY));
+        Write write = new Write(new Command.Transaction(List.of(), gets, List.of()));
         for (int i = 0; i < WRITES; i++) {
             var _ = service.write(write, Duration.ofSeconds(5), Runnable::run);
         }
     }
 
+    /** Each would otherwise take a third round trip. */
+    @ParameterizedTest
+    @CsvSource({"1, 25", "2, 12", "100, 9"})
+    void when_theirLargestResultsWouldFit_then_theyDoNotWaitForTheStore(int records, int atOnce) {
+        write(records);
+        assertEquals(atOnce, proposed.size());
+    }
+
     @Test
     void when_theStoreCatchesUp_then_allButAFewAreProposedWithTheRecordsLength() {
+        write(2);
         log.apply(List.of(new Command.Put(KEY, new byte[VALUE_BYTES], "", Condition.ALWAYS)));
         barrier.complete(null);
 
@@ -75,6 +92,7 @@ class ReturningWritesTest {
 
     @Test
     void when_thereIsNoLeader_then_theyAreProposedToWaitForOne() {
+        write(1);
         barrier.completeExceptionally(FailureException.noLeader("the cluster has no leader now"));
 
         assertEquals(WRITES, proposed.size());

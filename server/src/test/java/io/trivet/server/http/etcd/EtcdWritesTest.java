@@ -39,7 +39,7 @@ class EtcdWritesTest {
 
             CompletableFuture<Long> watchBegins = CompletableFuture.supplyAsync(store::revision, tasks::add);
             CompletableFuture<Outcome> put = new EtcdWrites(
-                            new ClientWrites(null, new WriteService(access), null), clock)
+                            new ClientWrites(null, new WriteService(access, 1 << 20), null), clock)
                     .write(request, new Command.Put(new byte[] {'k'}, new byte[0], "", Condition.ALWAYS));
             while (!tasks.isEmpty()) {
                 tasks.remove().run();

@@ -63,7 +63,7 @@ public record SimulatedNode(
                 },
                 METRICS);
         ReadService reads = new ReadService(access);
-        WriteService writes = new WriteService(access);
+        WriteService writes = new WriteService(access, 1 << 20);
         ListService lists = new ListService(scheduler, access, store, 2);
         new CompactionTask(scheduler, log, store, RETENTION, new Space(Long.MAX_VALUE, false)).start();
         new ExpiryTask(scheduler, log, store, METRICS).start();
