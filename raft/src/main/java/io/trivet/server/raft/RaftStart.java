@@ -26,6 +26,7 @@ import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.level.LevelGate;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.node.EntryId;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.peer.Question;
@@ -188,9 +189,12 @@ public final class RaftStart {
                 config.limits().defaultTimeout());
         sender = new RaftSender(context, store, clock, leaderProgress, queueMetrics);
         level = new ClusterLevel(scheduler, store, leadership, context.probe()::ask, sender);
+        RoundTrip roundTrip = new RoundTrip(scheduler);
+        leadership.onSuccession(roundTrip::reset);
         writes = new WriteQueue(
                 scheduler,
                 timer,
+                roundTrip,
                 sender,
                 level::mayAppend,
                 queueMetrics,
@@ -217,6 +221,7 @@ public final class RaftStart {
                 divergence::matchesLeaderOf,
                 stopped,
                 timer,
+                roundTrip,
                 metrics);
         LevelGate gate = new LevelGate(store, deadline -> reads.readBarrier(deadline, Runnable::run));
         log = new ClusterLog(scheduler, gate, writes, reads, clock, storage);

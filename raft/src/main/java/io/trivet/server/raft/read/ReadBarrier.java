@@ -3,8 +3,12 @@ package io.trivet.server.raft.read;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.pace.Alarm;
+import io.trivet.server.raft.pace.Pace;
+import io.trivet.server.raft.pace.RoundTrip;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +24,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes reads wait until this node's store holds everything that was committed when they arrived.
  *
- * <p>One read-index round (Ongaro's dissertation, section 6.4) runs at a time and serves every read that was waiting
- * when it began. A read that arrives later waits for the next round: the running one may have taken its commit index
- * before a write that this read must see.
+ * <p>A read-index round (Ongaro's dissertation, section 6.4) serves every read that was waiting when it began. A read that
+ * arrives later needs another round: a running one may have taken its commit index before a write that this read must
+ * see. {@link Pace} decides whether that round begins while others run. After a failure, one runs at a time.
  *
  * <p>A round begins as a task on the thread of the first read that needs it, so all reads that this thread receives in
  * the same pass share the round.
@@ -54,11 +58,16 @@ final class ReadBarrier {
     private final Scheduler scheduler;
     private final LongEntries longEntries;
     private final Round round;
-    private final Executor retryLater;
+    private final TimerThread timer;
+    private final RoundTrip roundTrip;
     private final Supplier<FailureException> late;
 
     private List<PendingRead> waiting = new ArrayList<>();
-    private boolean running;
+    private final Pace pace;
+
+    /** Whether a round is about to take the reads that wait. */
+    private boolean isStarting;
+
     private volatile long confirmedAt;
 
     /** {@link #confirmedAt} by {@link LongEntries#nanoTimeWithout}. */
@@ -70,27 +79,31 @@ final class ReadBarrier {
     private volatile boolean isFailing;
 
     /** Creates a barrier whose rounds do not wait for the store. */
-    ReadBarrier(Scheduler scheduler, Round round, Executor retryLater, Supplier<FailureException> late) {
-        this(scheduler, new LongEntries(scheduler), round, retryLater, late);
+    ReadBarrier(
+            Scheduler scheduler, TimerThread timer, RoundTrip roundTrip, Round round, Supplier<FailureException> late) {
+        this(scheduler, timer, roundTrip, new LongEntries(scheduler), round, late);
     }
 
     /**
+     * @param roundTrip receives the duration of each confirmed round
      * @param round runs a round
-     * @param retryLater runs a task a little later, so that failed rounds are not repeated in a tight loop
      * @param late supplies the failure of a read that times out
      */
     ReadBarrier(
             Scheduler scheduler,
+            TimerThread timer,
+            RoundTrip roundTrip,
             LongEntries longEntries,
             Round round,
-            Executor retryLater,
             Supplier<FailureException> late) {
         this.longEntries = longEntries;
         this.late = late;
         this.scheduler = scheduler;
+        this.timer = timer;
+        this.roundTrip = roundTrip;
         this.round = round;
         this.confirmedAt = scheduler.nanoTime();
-        this.retryLater = retryLater;
+        this.pace = new Pace(scheduler, Pace.Path.QUORUM, roundTrip, new Alarm(scheduler, timer, this::startNextRound));
     }
 
     /**
@@ -104,13 +117,20 @@ final class ReadBarrier {
         CompletableFuture<Void> future = deadline.limit(new CompletableFuture<>(), late, Runnable::run, this::movedAt);
         synchronized (this) {
             waiting.add(new PendingRead(thread, future));
-            if (running) {
+            pace.arrived(1);
+            if (!claimRound()) {
                 return future;
             }
-            running = true;
         }
         Threads.execute(thread, this::startRound);
         return future;
+    }
+
+    /** Returns whether a round is due. If so, the caller must start it. */
+    private boolean claimRound() {
+        boolean isDue = !isStarting && !waiting.isEmpty() && (isFailing ? pace.isIdle() : pace.maySend(true));
+        isStarting |= isDue;
+        return isDue;
     }
 
     private long movedAt() {
@@ -143,10 +163,11 @@ final class ReadBarrier {
     private void startRound() {
         List<PendingRead> served;
         synchronized (this) {
+            isStarting = false;
             if (waiting.isEmpty()) {
-                running = false;
                 return;
             }
+            pace.sent();
             served = waiting;
             waiting = new ArrayList<>();
         }
@@ -167,14 +188,13 @@ final class ReadBarrier {
     }
 
     /**
-     * Starts the next round as a task of the next reader's thread, after the finished round's reads are served. It does
-     * not wait for more readers first: that costs more than the rounds it saves.
+     * Starts a round if one is due, as a task of the first waiting reader's thread. After a round it does not wait for
+     * more readers first: that costs more than the rounds it saves.
      */
     private void startNextRound() {
         Executor thread;
         synchronized (this) {
-            if (waiting.isEmpty()) {
-                running = false;
+            if (!claimRound()) {
                 return;
             }
             thread = waiting.get(0).thread();
@@ -186,26 +206,45 @@ final class ReadBarrier {
         isFailing = result != Result.CONFIRMED;
         switch (result) {
             case CONFIRMED -> {
-                confirmedAt = startedAt;
-                contactAt = startedAtWithout;
-                everConfirmed = true;
+                long nanos = scheduler.nanoTime() - startedAt;
+                roundTrip.record(nanos);
+                confirmed(startedAt, startedAtWithout);
                 served.forEach(read -> read.future().complete(null));
+                synchronized (this) { // only now, so that reads that arrive while these are served share the next round
+                    pace.completed(nanos);
+                }
                 startNextRound();
             }
             case RETRY -> {
                 requeue(served);
-                retryLater.execute(this::startRound);
+                timer.soon(this::endFailedRound); // no round begins until then, so that failures make no tight loop
             }
             case NO_LEADER -> { // reads do not wait now, so a long entry is no excuse
                 contactAt = longEntries.nanoTimeWithout() - (scheduler.nanoTime() - confirmedAt);
-                startRound();
+                endFailedRound();
                 fail(served, FailureException.noLeader("the cluster has no leader now"));
             }
             case STOPPING -> {
-                startRound();
+                endFailedRound();
                 fail(served, FailureException.stopping());
             }
         }
+    }
+
+    /** Records when a confirmed round began, unless a later one has overtaken it. */
+    private synchronized void confirmed(long startedAt, long startedAtWithout) {
+        if (startedAt - confirmedAt >= 0) {
+            confirmedAt = startedAt;
+            contactAt = startedAtWithout;
+            everConfirmed = true;
+        }
+    }
+
+    private void endFailedRound() {
+        synchronized (this) {
+            pace.failed();
+        }
+        startNextRound();
     }
 
     /**

@@ -2,13 +2,14 @@ package io.trivet.server.raft.read;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
+import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.read.Confirmations.Tally;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -21,15 +22,13 @@ final class ReadIndexes {
     private final ReadBarrier rounds;
     private final Consumer<Boolean> asked;
 
-    /**
-     * @param retryLater delays the retry of a failed round
-     * @param asked receives for each request whether it needs no round
-     */
+    /** @param asked receives for each request whether it needs no round */
     ReadIndexes(
             Scheduler scheduler,
+            TimerThread timer,
+            RoundTrip roundTrip,
             Confirmations confirmations,
             QuorumRound quorum,
-            Executor retryLater,
             Consumer<Boolean> asked) {
         this.confirmations = confirmations;
         this.asked = asked;
@@ -44,8 +43,9 @@ final class ReadIndexes {
         };
         this.rounds = new ReadBarrier(
                 scheduler,
+                timer,
+                roundTrip,
                 round,
-                retryLater,
                 () -> FailureException.late("no quorum has confirmed the leader in time"));
     }
 

@@ -6,11 +6,14 @@ import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** One read-index round, run as a follower or as the leader, depending on this node's role. Thread-safe. */
+/** Runs read-index rounds, as a follower or as the leader, depending on this node's role. Thread-safe. */
 final class ReadRound implements ReadBarrier.Round {
     /** A follower's round: {@link FollowerRound}, or a fake in tests. */
     interface Follower {
@@ -26,7 +29,7 @@ final class ReadRound implements ReadBarrier.Round {
     private final BooleanSupplier stopped;
     private final long leaderTimeoutNanos;
     private volatile long leaderSeenAt;
-    private volatile CompletableFuture<Result> running = new CompletableFuture<>();
+    private final Set<CompletableFuture<Result>> running = ConcurrentHashMap.newKeySet();
 
     /**
      * @param stopped whether this node must not serve reads any more
@@ -57,8 +60,11 @@ final class ReadRound implements ReadBarrier.Round {
             return;
         }
         CompletableFuture<Result> round = new CompletableFuture<>();
-        round.thenAccept(result -> done.accept(stopped.getAsBoolean() ? Result.STOPPING : result));
-        running = round; // before the leader is read, so that a change of leader aborts the round
+        round.thenAccept(result -> {
+            running.remove(round);
+            done.accept(stopped.getAsBoolean() ? Result.STOPPING : result);
+        });
+        running.add(round); // before the leader is read, so that a change of leader aborts the round
         Address known = raftState.leader();
         if (known == null) {
             round.complete(withoutLeader());
@@ -73,10 +79,10 @@ final class ReadRound implements ReadBarrier.Round {
     }
 
     /**
-     * Aborts the running round, because the leader that it asks was replaced: a leader that hangs would never respond.
+     * Aborts the running rounds, because the leader that they ask was replaced: a leader that hangs would never respond.
      */
     public void leaderReplaced() {
-        running.complete(Result.RETRY);
+        List.copyOf(running).forEach(round -> round.complete(Result.RETRY));
     }
 
     private Result withoutLeader() {

@@ -11,6 +11,7 @@ import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.membership.VoterReconciler;
 import io.trivet.server.raft.node.RaftNode;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.peer.ReadIndex;
 import io.trivet.server.raft.peer.TermConfirmation;
 import io.trivet.server.raft.status.RaftContext;
@@ -50,7 +51,8 @@ public final class Reads {
      * @param voters the members that vote, while this node leads
      * @param matchesLeader as in {@link FollowerRound}
      * @param stopped whether this node must not serve reads any more
-     * @param timer starts the next round after one has failed
+     * @param timer starts rounds that have to wait
+     * @param roundTrip is measured by the rounds
      */
     public Reads(
             NodeConfig.Raft config,
@@ -63,6 +65,7 @@ public final class Reads {
             LongPredicate matchesLeader,
             BooleanSupplier stopped,
             TimerThread timer,
+            RoundTrip roundTrip,
             Metrics metrics) {
         this.node = context.node();
         this.raftState = context.raftState();
@@ -84,12 +87,12 @@ public final class Reads {
                 deadlines);
         QuorumRound quorum = new QuorumRound(scheduler, context.transport(), NEAREST_VOTER_TIMEOUT, deadlines);
         LeaderRound leaderRound = new LeaderRound(confirmations, quorum, progress.indexes(), deadlines);
-        indexes = new ReadIndexes(scheduler, confirmations, quorum, timer::soon, this.metrics::asked);
+        indexes = new ReadIndexes(scheduler, timer, roundTrip, confirmations, quorum, this.metrics::asked);
         ReadRound round = new ReadRound(
                 scheduler, node, raftState, followerRound, leaderRound, stopped, config.electionTimeout());
         context.leadership().onSuccession(round::leaderReplaced);
         barrier = new ReadBarrier(
-                scheduler, progress.longEntries(), this.metrics.timed(scheduler, round), timer::soon, this::late);
+                scheduler, timer, roundTrip, progress.longEntries(), this.metrics.timed(scheduler, round), this::late);
     }
 
     /** From now on, runs a read-index round whenever none was confirmed for an interval. */

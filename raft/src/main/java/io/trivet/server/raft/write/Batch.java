@@ -30,8 +30,6 @@ final class Batch implements Iterable<PendingWrite> {
     /** How many of the pending writes need an entry of their own. */
     private int solitary;
 
-    private int renewing;
-
     void addFirst(PendingWrite write) {
         pending.addFirst(write);
         count(write, 1);
@@ -60,7 +58,6 @@ final class Batch implements Iterable<PendingWrite> {
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
         solitary += write.sharesEntry ? 0 : sign;
-        renewing += write.hasRenewal ? sign : 0;
         bytes += (long) sign * write.bytes;
         smallBytes += write.isSmall() ? (long) sign * write.bytes : 0;
         weight += sign * write.weight;
@@ -102,18 +99,14 @@ final class Batch implements Iterable<PendingWrite> {
         return writes >= FULL_WRITES || weight >= FULL_BYTES;
     }
 
-    /** Whether a write needs an entry of its own. No later write can then join the first one. */
-    boolean hasSolitary() {
-        return solitary > 0;
-    }
-
-    boolean hasRenewal() {
-        return renewing > 0;
+    /** Whether later writes can join the first one. They cannot pass a write that needs an entry of its own. */
+    boolean canGrow() {
+        return !isFull() && solitary == 0;
     }
 
     /** Whether a write can share one entry with this batch. */
     boolean hasRoomFor(PendingWrite write) {
-        return isEmpty() || (!isFull() && !hasSolitary() && write.sharesEntry);
+        return isEmpty() || (canGrow() && write.sharesEntry);
     }
 
     List<Write> writes() {

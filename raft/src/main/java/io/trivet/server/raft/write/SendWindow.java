@@ -1,43 +1,26 @@
 package io.trivet.server.raft.write;
 
+import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.pace.Alarm;
+import io.trivet.server.raft.pace.Pace;
+import io.trivet.server.raft.pace.RoundTrip;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the next batch may go to one leader, as Nagle's algorithm (RFC 896) does for bytes: writes wait while
- * earlier batches are in flight, and then go together. Waiting costs little: the log is synced in order, so a later entry
- * is not committed before an earlier one anyway. A full batch waits only for {@link #BYTES_IN_FLIGHT}.
+ * Decides when the next batch may go to one leader: when its {@link Pace} and {@link #BYTES_IN_FLIGHT} allow it.
  *
- * <p>From the queue's next {@linkplain WriteQueue#RETRY retry} on, a renewal waits only for {@link #EARLY_IN_FLIGHT} and
- * the bytes. On slow disks each window would cost it several syncs, and its client needs two renewals to complete within
- * one TTL. Without any wait, few renewals would share an entry.
- *
- * <p>After an entry the leader lingers. Clients usually write again as soon as they get a response; without the pause
- * they would always miss the batch with the writes that have been waiting. The pause ends once as many writes wait as
- * were in flight before, and at the latest after {@link #LINGER} of the time that the entry took. A lone writer never
- * waits.
+ * <p>While entries take turns, the leader lingers after each. Clients usually write again as soon as they get a response;
+ * without the pause they would always miss the batch with the writes that have been waiting. The pause ends once as many
+ * writes wait as were in flight before, and at the latest after {@link #LINGER} of the time that the entry took. A lone
+ * writer never waits.
  *
  * <p>Each new leader gets a new window, so that batches in flight to one that hangs hold nothing back. The lock of the
  * {@link WriteQueue} guards it.
  */
 final class SendWindow {
-    /** With two entries in flight, fewer writes would share the cost of each. */
-    private static final int ENTRIES_IN_FLIGHT = 1;
-
-    /**
-     * With one message in flight, the leader would usually start an entry while its response to the previous message is
-     * still in transit.
-     */
-    static final int MESSAGES_IN_FLIGHT = 3;
-
-    /**
-     * The in-flight limit for a batch that goes early: it has a renewal, or a write that needs an entry of its own. Such
-     * entries share a sync. Each may take long to apply, and have a long outcome.
-     */
-    static final int EARLY_IN_FLIGHT = 16;
-
     /** Limits the copies of large writes and outcomes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
     static final long BYTES_IN_FLIGHT = 4 << 20;
 
@@ -56,66 +39,59 @@ final class SendWindow {
     /** Why nothing is sent now: there is no leader, or it has just refused a batch. Otherwise null. */
     @Nullable FailureException closedBy;
 
-    /** Whether the queue has retried since the last batch was sent. A renewal may then go early. */
-    boolean isRetried;
-
-    private int inFlight;
+    private final Scheduler clock;
+    private final Alarm alarm;
+    private final Pace pace;
     private long bytesInFlight;
 
-    /** The entry after which the leader lingers, and for how many writes. */
-    private @Nullable Batch lingersAfter;
-
+    /** For how many writes the leader lingers, and until when. */
     private int expectedWrites;
 
-    SendWindow(@Nullable Address leader, boolean isLocal) {
+    private long lingersUntil;
+
+    /** @param alarm wakes the queue when the window opens by the time alone */
+    SendWindow(@Nullable Address leader, boolean isLocal, Scheduler clock, RoundTrip roundTrip, Alarm alarm) {
         this.leader = leader;
         this.isLocal = isLocal;
         this.closedBy = leader == null ? FailureException.noLeader("the cluster has no leader now") : null;
+        this.clock = clock;
+        this.alarm = alarm;
+        this.pace = new Pace(clock, isLocal ? Pace.Path.QUORUM : Pace.Path.VIA_LEADER, roundTrip, alarm);
+    }
+
+    void arrived(PendingWrite write) {
+        pace.arrived(write.writes.size());
     }
 
     /** Whether the next batch of the waiting writes may be sent now. */
     boolean isOpenFor(Batch waiting) {
-        boolean isFree = (waiting.hasSolitary() || (isRetried && waiting.hasRenewal()))
-                ? inFlight < EARLY_IN_FLIGHT
-                : inFlight < (isLocal ? ENTRIES_IN_FLIGHT : MESSAGES_IN_FLIGHT)
-                        && (lingersAfter == null || waiting.size() >= expectedWrites);
-        return closedBy == null && bytesInFlight < BYTES_IN_FLIGHT && (isFree || waiting.isFull());
+        boolean canGrow = waiting.canGrow();
+        return !waiting.isEmpty()
+                && closedBy == null
+                && bytesInFlight < BYTES_IN_FLIGHT
+                && pace.maySend(canGrow)
+                && (!canGrow || waiting.size() >= expectedWrites || alarm.hasCome(lingersUntil));
     }
 
     void sent(Batch batch) {
-        inFlight++;
+        pace.sent();
         bytesInFlight += batch.weight();
-        isRetried = false;
-        lingersAfter = null;
+        expectedWrites = 0;
     }
 
-    /**
-     * Records that a batch has its outcomes. Returns whether the leader now lingers; the caller must then call
-     * {@link #endLinger} later.
-     */
-    boolean completed(Batch batch, Batch waiting) {
-        inFlight--;
+    /** Records that a batch has its outcomes, and how long it took. */
+    void completed(Batch batch, Batch waiting, long nanos) {
+        pace.completed(nanos);
         bytesInFlight -= batch.weight();
-        expectedWrites = batch.size() + waiting.size();
         // An entry such as a compaction prompts no client to write again.
-        lingersAfter = isLocal && expectedWrites > 1 && !waiting.isFull() && batch.first().sharesEntry ? batch : null;
-        return lingersAfter != null;
+        boolean lingers = isLocal && pace.takesTurns() && batch.first().sharesEntry;
+        expectedWrites = lingers ? batch.size() + waiting.size() : 0;
+        lingersUntil = clock.nanoTime() + Math.min((long) (nanos * LINGER), MAX_LINGER_NANOS);
     }
 
     void failed(Batch batch) {
-        inFlight--;
+        pace.failed();
         bytesInFlight -= batch.weight();
-        lingersAfter = null;
-    }
-
-    static long lingerNanos(long entryNanos) {
-        return Math.min((long) (entryNanos * LINGER), MAX_LINGER_NANOS);
-    }
-
-    /** Stops lingering after this batch. Does nothing if the leader now lingers after a later one. */
-    void endLinger(Batch after) {
-        if (after.equals(lingersAfter)) {
-            lingersAfter = null;
-        }
+        expectedWrites = 0;
     }
 }

@@ -10,6 +10,8 @@ import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.leader.CachedRaftState;
 import io.trivet.server.raft.leader.Proposer;
+import io.trivet.server.raft.pace.Alarm;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.time.Duration;
@@ -35,10 +37,7 @@ import org.jspecify.annotations.Nullable;
  * completed the previous batch or reported a new leader, or on the timer's. No future completes while the lock is held.
  */
 public final class WriteQueue {
-    /**
-     * The retry delay after a leader has refused a batch: it may have been unreachable for a moment, or not ready yet.
-     * Also how long a renewal may wait for other writes before it goes early: see {@link SendWindow}.
-     */
+    /** The retry delay after a leader has refused a batch: it may have been unreachable for a moment, or not ready yet. */
     static final Duration RETRY = Duration.ofMillis(50);
 
     /**
@@ -52,6 +51,8 @@ public final class WriteQueue {
 
     private final Scheduler scheduler;
     private final TimerThread timer;
+    private final Alarm alarm;
+    private final RoundTrip roundTrip;
     private final WriteSender sender;
     private final BooleanSupplier mayAppend;
     private final QueueMetrics metrics;
@@ -59,7 +60,7 @@ public final class WriteQueue {
     private final long maxBytes;
     private final Duration leaderTimeout;
 
-    private SendWindow window = new SendWindow(null, false);
+    private SendWindow window;
 
     /** When a batch last got its outcomes, by {@link Scheduler#nanoTime}. */
     private long completedAt;
@@ -77,6 +78,7 @@ public final class WriteQueue {
     public WriteQueue(
             Scheduler scheduler,
             TimerThread timer,
+            RoundTrip roundTrip,
             WriteSender sender,
             BooleanSupplier mayAppend,
             QueueMetrics metrics,
@@ -85,6 +87,9 @@ public final class WriteQueue {
             Duration electionTimeout) {
         this.scheduler = scheduler;
         this.timer = timer;
+        this.alarm = new Alarm(scheduler, timer, this::sendReady);
+        this.roundTrip = roundTrip;
+        this.window = new SendWindow(null, false, scheduler, roundTrip, alarm);
         this.sender = sender;
         this.mayAppend = mayAppend;
         this.metrics = metrics;
@@ -130,6 +135,7 @@ public final class WriteQueue {
                 return CompletableFuture.failedFuture(refusal);
             }
             backlog.add(write);
+            window.arrived(write);
             waitForLeader(write, window.closedBy);
             retryLater();
             sends = maySend() && (!isSendScheduled || backlog.waiting().isFull());
@@ -189,7 +195,8 @@ public final class WriteQueue {
             Runnable next = sent.isDone() ? () -> {} : this::sendReady;
             sent.whenComplete((outcomes, failure) -> {
                 if (failure == null) {
-                    completed(batch, to, scheduler.nanoTime() - sentAt, next);
+                    completed(batch, to, scheduler.nanoTime() - sentAt);
+                    next.run();
                     batch.complete(outcomes); // last, as the clients' callbacks may take long
                 } else {
                     failed(batch, to, Threads.unwrap(failure), next);
@@ -204,7 +211,7 @@ public final class WriteQueue {
         if (Objects.equals(leader, window.leader)) {
             return;
         }
-        window = new SendWindow(leader, sender.self().equals(leader));
+        window = new SendWindow(leader, sender.self().equals(leader), scheduler, roundTrip, alarm);
         giveUp(write -> write.isForwarded || write.isLate, notLeading());
         backlog.forEach(this::missLeader);
     }
@@ -247,24 +254,10 @@ public final class WriteQueue {
         }
     }
 
-    /** @param next sends the next batch, unless the leader lingers */
-    private void completed(Batch batch, SendWindow to, long nanos, Runnable next) {
-        boolean lingers;
-        synchronized (this) {
-            completedAt = scheduler.nanoTime();
-            batch.forEach(backlog::release);
-            lingers = to.completed(batch, backlog.waiting());
-        }
-        if (!lingers) {
-            next.run();
-            return;
-        }
-        timer.after(SendWindow.lingerNanos(nanos), () -> {
-            synchronized (this) {
-                to.endLinger(batch);
-            }
-            sendReady();
-        });
+    private synchronized void completed(Batch batch, SendWindow to, long nanos) {
+        completedAt = scheduler.nanoTime();
+        batch.forEach(backlog::release);
+        to.completed(batch, backlog.waiting(), nanos);
     }
 
     /** Requeues the writes if the failure shows that another leader may take them, and otherwise fails them. */
@@ -335,7 +328,6 @@ public final class WriteQueue {
             followLeader();
             if (window.leader != null) {
                 window.closedBy = null;
-                window.isRetried = true;
             } else {
                 giveUp(PendingWrite::hasLeaderWaitExpired, Objects.requireNonNull(window.closedBy));
             }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +20,8 @@ class FreshnessProbeTest {
 
     private final ManualScheduler clock = new ManualScheduler();
     private final List<Consumer<Result>> rounds = new ArrayList<>();
-    private final ReadBarrier barrier =
-            new ReadBarrier(clock, rounds::add, Runnable::run, () -> FailureException.late("late"));
+    private final ReadBarrier barrier = new ReadBarrier(
+            clock, clock.timer("test"), new RoundTrip(clock), rounds::add, () -> FailureException.late("late"));
 
     @BeforeEach
     void start() {

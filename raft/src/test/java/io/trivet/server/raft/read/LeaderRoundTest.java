@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
+import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.membership.Members;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.peer.PeerCodec;
 import io.trivet.server.raft.peer.PeerResponse;
 import io.trivet.server.raft.peer.ReadIndex;
@@ -50,16 +52,15 @@ class LeaderRoundTest {
     @AutoClose
     private final TestMembers others = new TestMembers();
 
+    @AutoClose
+    private final TimerThread timer = new TimerThread("test");
+
     private final QuorumRound quorum =
             new QuorumRound(clock, others.transport, PATIENCE, () -> Deadline.after(LONG, clock));
     private final LeaderRound round =
             new LeaderRound(leader.confirmations, quorum, appliedIndexes, () -> Deadline.after(LONG, clock));
-    private final ReadIndexes indexes = new ReadIndexes(
-            clock,
-            leader.confirmations,
-            quorum,
-            CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS),
-            neededNoRound::add);
+    private final ReadIndexes indexes =
+            new ReadIndexes(clock, timer, new RoundTrip(clock), leader.confirmations, quorum, neededNoRound::add);
     private final Voter b = new Voter("b");
     private final Voter c = new Voter("c");
 

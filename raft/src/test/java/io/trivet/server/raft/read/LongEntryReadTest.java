@@ -8,6 +8,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -44,7 +45,12 @@ class LongEntryReadTest {
         store = Store.open(directory.resolve("store"), "test", new StoreOptions(1 << 20, 64 << 10, 1 << 20));
         progress = new AppliedProgress(clock, store);
         barrier = new ReadBarrier(
-                clock, progress.longEntries(), this::round, Runnable::run, () -> FailureException.late("late"));
+                clock,
+                clock.timer("test"),
+                new RoundTrip(clock),
+                progress.longEntries(),
+                this::round,
+                () -> FailureException.late("late"));
         read(LONGEST).join();
         readIndex = COMMITTED;
     }

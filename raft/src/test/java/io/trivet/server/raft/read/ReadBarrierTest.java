@@ -12,6 +12,7 @@ import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.read.ReadBarrier.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,16 +23,34 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadBarrierTest {
     private static final Supplier<FailureException> LATE = () -> FailureException.late("late");
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(10);
 
     private final ManualScheduler clock = new ManualScheduler();
     private final Deadline far = Deadline.after(Duration.ofMinutes(1), clock);
 
     private final List<Consumer<Result>> rounds = new ArrayList<>();
-    private final List<Runnable> later = new ArrayList<>();
-    private final ReadBarrier barrier = new ReadBarrier(clock, rounds::add, later::add, LATE);
+    private final ReadBarrier barrier = barrier(rounds::add);
+
+    private ReadBarrier barrier(ReadBarrier.Round round) {
+        return new ReadBarrier(clock, clock.timer("test"), new RoundTrip(clock), round, LATE);
+    }
+
+    /** Serves a burst of reads, whose round takes this long. */
+    private void press(Duration latency) {
+        List<Runnable> thread = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            barrier.await(far, thread::add);
+        }
+        thread.getFirst().run();
+        clock.advance(latency);
+        rounds.removeFirst().accept(Result.CONFIRMED);
+    }
 
     @Test
     void when_oneReadWaits_then_oneRoundServesIt() {
@@ -44,8 +63,12 @@ class ReadBarrierTest {
         assertEquals(1, rounds.size(), "nobody waits, so no further round begins");
     }
 
-    @Test
-    void when_readArrivesDuringRound_then_thatRoundDoesNotServeIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void when_readArrivesDuringRound_then_thatRoundDoesNotServeIt(boolean isUnderPressure) {
+        if (isUnderPressure) {
+            press(Duration.ZERO);
+        }
         CompletableFuture<Void> early = barrier.await(far, Runnable::run);
         CompletableFuture<Void> late = barrier.await(far, Runnable::run);
 
@@ -58,7 +81,55 @@ class ReadBarrierTest {
     }
 
     @Test
+    void when_readsAreFew_then_eachBeginsItsRoundAtOnce_andAnyMayEndFirst() {
+        CompletableFuture<Void> early = barrier.await(far, Runnable::run);
+        clock.advance(Duration.ofMillis(5));
+        CompletableFuture<Void> late = barrier.await(far, Runnable::run);
+        clock.advance(Duration.ofMillis(20));
+
+        rounds.get(1).accept(Result.CONFIRMED);
+        assertTrue(late.isDone());
+        rounds.get(0).accept(Result.CONFIRMED);
+
+        assertTrue(early.isDone());
+        assertEquals(Duration.ofMillis(20), barrier.staleness(), "the round that began last counts");
+    }
+
+    @Test
+    void when_manyReadsWaitForADistantQuorum_then_theyDoNotWaitForItsResponse() {
+        press(Duration.ofMillis(32));
+        barrier.await(far, Runnable::run);
+        CompletableFuture<Void> second = barrier.await(far, Runnable::run);
+        CompletableFuture<Void> third = barrier.await(far, Runnable::run);
+        assertEquals(1, rounds.size());
+
+        clock.advance(Duration.ofMillis(2));
+        rounds.get(0).accept(Result.CONFIRMED);
+        assertFalse(second.isDone());
+        rounds.get(1).accept(Result.CONFIRMED);
+
+        assertTrue(second.isDone() && third.isDone());
+    }
+
+    @Test
+    void when_severalRoundsFail_then_oneRoundServesAllTheirReads() {
+        CompletableFuture<Void> first = barrier.await(far, Runnable::run);
+        CompletableFuture<Void> second = barrier.await(far, Runnable::run);
+        rounds.get(0).accept(Result.RETRY);
+        rounds.get(1).accept(Result.RETRY);
+        CompletableFuture<Void> third = barrier.await(far, Runnable::run);
+        assertEquals(2, rounds.size());
+
+        clock.advance(RETRY_DELAY);
+        assertEquals(3, rounds.size());
+        rounds.get(2).accept(Result.CONFIRMED);
+
+        assertTrue(first.isDone() && second.isDone() && third.isDone());
+    }
+
+    @Test
     void when_manyReadsWait_then_theyShareTheNextRound() {
+        press(Duration.ZERO);
         barrier.await(far, Runnable::run);
         List<CompletableFuture<Void>> waiting = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
@@ -80,7 +151,7 @@ class ReadBarrierTest {
 
         assertEquals(1, rounds.size(), "the next round waits its time");
         assertFalse(read.isDone());
-        later.get(0).run();
+        clock.advance(RETRY_DELAY);
         rounds.get(1).accept(Result.CONFIRMED);
         assertTrue(read.isDone());
     }
@@ -92,13 +163,14 @@ class ReadBarrierTest {
 
         rounds.get(0).accept(Result.RETRY);
 
-        later.get(0).run();
+        clock.advance(RETRY_DELAY);
         assertEquals(1, rounds.size(), "nobody waits any more");
     }
 
     @Test
     void when_aRoundTakesLong_then_readsThatHaveEndedAreDroppedMeanwhile() {
         barrier.await(far, Runnable::run);
+        clock.advance(Duration.ofSeconds(1));
         List<Runnable> threadOfEnded = new ArrayList<>();
         barrier.await(Deadline.after(Duration.ofSeconds(1), clock), threadOfEnded::add);
         clock.advance(Duration.ofSeconds(2));
@@ -117,6 +189,7 @@ class ReadBarrierTest {
 
     @Test
     void when_roundsAreSlow_then_onlyATimeoutThatTheClientGaveEndsARead() {
+        press(Duration.ZERO);
         CompletableFuture<Void> first = readWithDefaultTimeout();
         CompletableFuture<Void> next = readWithDefaultTimeout();
         CompletableFuture<Void> hurried = barrier.await(Deadline.after(Duration.ofSeconds(5), clock), Runnable::run);
@@ -136,9 +209,9 @@ class ReadBarrierTest {
         CompletableFuture<Void> read = readWithDefaultTimeout();
         clock.advance(Duration.ofSeconds(1));
         rounds.get(0).accept(Result.RETRY);
-        later.get(0).run();
+        clock.advance(RETRY_DELAY);
 
-        clock.advance(Duration.ofMillis(3_900));
+        clock.advance(Duration.ofMillis(3_900).minus(RETRY_DELAY));
         assertFalse(read.isDone());
         clock.advance(Duration.ofMillis(200));
         assertTrue(read.isCompletedExceptionally());
@@ -169,7 +242,7 @@ class ReadBarrierTest {
         clock.advance(Duration.ofSeconds(1));
         rounds.get(0).accept(Result.RETRY);
         assertNull(barrier.staleness(), "a failed round confirms nothing");
-        later.get(0).run();
+        clock.advance(RETRY_DELAY);
         clock.advance(Duration.ofSeconds(2));
         rounds.get(1).accept(Result.CONFIRMED);
         assertEquals(Duration.ofSeconds(2), barrier.staleness());
@@ -177,7 +250,7 @@ class ReadBarrierTest {
 
     @Test
     void when_roundsEndAtOnce_then_nothingIsLeftBehind() {
-        ReadBarrier immediate = new ReadBarrier(clock, done -> done.accept(Result.CONFIRMED), Runnable::run, LATE);
+        ReadBarrier immediate = barrier(done -> done.accept(Result.CONFIRMED));
         for (int i = 0; i < 10_000; i++) {
             assertTrue(immediate.await(far, Runnable::run).isDone());
         }
@@ -185,6 +258,7 @@ class ReadBarrierTest {
 
     @Test
     void when_callerHasMoreReadsAtHand_then_theyShareTheRoundThatTheFirstNeeds() {
+        press(Duration.ZERO);
         List<Runnable> atHand = new ArrayList<>();
         List<CompletableFuture<Void>> reads = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -216,22 +290,18 @@ class ReadBarrierTest {
     @Test
     void when_roundThrows_then_itIsToBeRetriedAndReadsGoOn() {
         List<Consumer<Result>> begun = new ArrayList<>();
-        ReadBarrier broken = new ReadBarrier(
-                clock,
-                done -> {
-                    begun.add(done);
-                    if (begun.size() == 1) {
-                        throw new OutOfMemoryError("no thread could be made");
-                    }
-                    done.accept(Result.CONFIRMED);
-                },
-                later::add,
-                LATE);
+        ReadBarrier broken = barrier(done -> {
+            begun.add(done);
+            if (begun.size() == 1) {
+                throw new OutOfMemoryError("no thread could be made");
+            }
+            done.accept(Result.CONFIRMED);
+        });
         CompletableFuture<Void> read = broken.await(far, Runnable::run);
         assertFalse(read.isDone());
         begun.get(0).accept(Result.CONFIRMED);
         assertFalse(read.isDone(), "the round had ended");
-        later.get(0).run();
+        clock.advance(RETRY_DELAY);
         assertTrue(read.isDone());
     }
 

@@ -83,7 +83,7 @@ class ReadRoundTest {
     }
 
     @Test
-    void when_theLeaderHangsAndIsReplaced_then_theRoundEndsWithoutItsAnswer() {
+    void when_theLeaderHangsAndIsReplaced_then_allRoundsEndWithoutItsResponses() {
         List<Consumer<Result>> unanswered = new ArrayList<>();
         ReadRound round = new ReadRound(
                 clock,
@@ -94,11 +94,12 @@ class ReadRoundTest {
                 () -> stopped,
                 Duration.ZERO);
         round.start(results::add);
+        round.start(results::add);
         assertEquals(List.of(), results);
         round.leaderReplaced();
-        assertEquals(List.of(Result.RETRY), results);
+        assertEquals(List.of(Result.RETRY, Result.RETRY), results);
         unanswered.get(0).accept(Result.CONFIRMED);
-        assertEquals(List.of(Result.RETRY), results, "a late answer counts no more");
+        assertEquals(List.of(Result.RETRY, Result.RETRY), results, "a late answer counts no more");
     }
 
     private void askLeader(Address known, Consumer<Result> done) {

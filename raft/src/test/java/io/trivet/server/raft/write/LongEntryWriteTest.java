@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.read.AppliedProgress;
@@ -87,7 +88,8 @@ class LongEntryWriteTest extends WriteQueueFixture {
             Role role, long unapplied, boolean hangs, boolean waits) {
         node.elect(TestQueue.OTHER);
         status = status(role, unapplied, hangs);
-        IntStream.range(0, SendWindow.MESSAGES_IN_FLIGHT).forEach(i -> patient(put(i)));
+        IntStream.range(0, 4).forEach(i -> patient(put(i)));
+        pass(Pace.MAX_WAIT.plusMillis(1));
         leader.follow(TestQueue.OTHER, sent.getFirst().outcomes());
         CompletableFuture<Outcome> queued = patient(put(9));
 

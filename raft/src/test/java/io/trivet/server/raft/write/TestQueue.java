@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.leader.Leadership;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** A write queue on a clock that the test moves. The test ends each batch that is sent, and says which node leads. */
@@ -35,12 +37,14 @@ public final class TestQueue implements WriteSender, AutoCloseable {
     public final List<Sent> sent = new ArrayList<>();
     public final WriteQueue queue;
     final Leadership leadership = new Leadership(clock, "n1", peer -> null, new LeaderConnection(clock), ignored -> {});
+    final RoundTrip roundTrip = new RoundTrip(clock);
     final Metrics metrics = new Metrics();
     final Store store;
 
     Address leader;
     BooleanSupplier mayAppend = leadership::isEstablished;
     Error thrownBySender;
+    Consumer<Sent> onSent = batch -> {};
 
     private final long createdAt = clock.nanoTime();
     LongSupplier advancedAt = () -> createdAt;
@@ -69,6 +73,7 @@ public final class TestQueue implements WriteSender, AutoCloseable {
         queue = new WriteQueue(
                 clock,
                 clock.timer("test"),
+                roundTrip,
                 this,
                 () -> mayAppend.getAsBoolean(),
                 new QueueMetrics(metrics),
@@ -89,6 +94,17 @@ public final class TestQueue implements WriteSender, AutoCloseable {
         } else if (next != null) {
             leadership.following(next, leadership.term() + 1);
         }
+    }
+
+    /** Elects a node, and sends it a burst of writes. Later ones wait for each other then, for a while. */
+    public void electUnderPressure(Address next) {
+        elect(next);
+        List<Runnable> thread = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            queue.propose(put(0), 0, in(Duration.ofSeconds(1)), thread::add);
+        }
+        thread.forEach(Runnable::run);
+        sent.removeLast().end();
     }
 
     public static Write put(int number) {
@@ -141,6 +157,7 @@ public final class TestQueue implements WriteSender, AutoCloseable {
         }
         Sent batch = new Sent(to, writes, deadline, new CompletableFuture<>());
         sent.add(batch);
+        onSent.accept(batch);
         return batch.outcomes();
     }
 

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.Timer;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.storage.WriteMetrics;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
@@ -25,10 +26,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/** The batches of a queue under pressure. */
 class WriteQueueBatchTest extends WriteQueueFixture {
     @BeforeEach
     void lead() {
-        node.elect(SELF);
+        node.electUnderPressure(SELF);
         pass(WriteQueue.RETRY);
     }
 
@@ -119,9 +121,9 @@ class WriteQueueBatchTest extends WriteQueueFixture {
     @Test
     void when_manyCommandsNeedEntriesOfTheirOwn_then_onlySomeAreInFlight() {
         IntStream.range(0, 100).forEach(i -> propose(new Write(new Command.Compact(1))));
-        assertEquals(SendWindow.EARLY_IN_FLIGHT, sent.size());
+        assertEquals(Pace.MAX_IN_FLIGHT, sent.size());
         sent.get(0).end();
-        assertEquals(SendWindow.EARLY_IN_FLIGHT + 1, sent.size());
+        assertEquals(Pace.MAX_IN_FLIGHT + 1, sent.size());
     }
 
     @Test
@@ -144,8 +146,8 @@ class WriteQueueBatchTest extends WriteQueueFixture {
     @Test
     void when_anEntryTookLong_then_thePauseIsTwentyMillis() {
         propose(put(1));
-        propose(put(2));
         pass(Duration.ofSeconds(1));
+        propose(put(2));
         sent.get(0).end();
         pass(Duration.ofMillis(19));
         assertEquals("[1]", batches());
@@ -155,7 +157,7 @@ class WriteQueueBatchTest extends WriteQueueFixture {
 
     @Test
     void when_anotherNodeLeads_then_threeMessagesAreInFlightAndNoPauseFollows() {
-        node.elect(OTHER);
+        node.electUnderPressure(OTHER);
         List<Integer> sentWhenAnswered = new ArrayList<>();
         propose(put(1)).thenRun(() -> sentWhenAnswered.add(sent.size()));
         IntStream.rangeClosed(2, 4).forEach(number -> propose(put(number)));
@@ -172,12 +174,13 @@ class WriteQueueBatchTest extends WriteQueueFixture {
 
     @Test
     void when_writesHaveWaitedForTheirTurn_then_theMetricsHaveHowLong() {
+        Timer gathered = WriteMetrics.stage(node.metrics, "gathered");
+        long before = gathered.count();
         propose(put(1));
         propose(put(2));
         pass(Duration.ofMillis(10));
         end(0);
-        Timer gathered = WriteMetrics.stage(node.metrics, "gathered");
-        assertEquals(2, gathered.count());
+        assertEquals(before + 2, gathered.count());
         assertEquals(16, gathered.totalTime(TimeUnit.MILLISECONDS));
     }
 

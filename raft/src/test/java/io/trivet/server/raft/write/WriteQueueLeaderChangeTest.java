@@ -14,6 +14,7 @@ import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.leader.CachedRaftState;
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.write.TestQueue.Sent;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
@@ -25,14 +26,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class WriteQueueLeaderChangeTest extends WriteQueueFixture {
-    @BeforeEach
-    void write() {}
+    /** After this time without a response, writes wait for it. */
+    private static final Duration OVERDUE = Pace.MAX_WAIT.plusMillis(1);
 
     @Test
     void when_thereIsNoLeader_then_aWriteGoesToTheNextAtOnce() {
@@ -101,12 +101,15 @@ class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     void when_aLeaderHangsAndIsReplaced_then_onlyWhatWasNotSentGoesToTheNext() {
         node.elect(OTHER);
         CompletableFuture<Outcome> first = propose(put(1));
-        IntStream.rangeClosed(2, SendWindow.MESSAGES_IN_FLIGHT + 1).forEach(number -> propose(put(number)));
+        for (int number = 2; number <= 8; number++) {
+            pass(Duration.ofMillis(15));
+            propose(put(number));
+        }
         node.elect(THIRD);
-        assertEquals(THIRD, sent.get(3).to());
+        assertEquals(THIRD, sent.get(4).to());
         pass(TIMEOUT);
         assertEquals(UNKNOWN, failure(first));
-        assertEquals("[1] [2] [3] [4]", batches());
+        assertEquals("[1] [2] [3] [4] [5, 6, 7, 8]", batches());
     }
 
     /** As one does that hands over the leadership, or is stopping. */
@@ -183,6 +186,7 @@ class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     void when_theDeadlinePassesBeforeItsTurn_then_aWriteGoesToThatLeaderButNotToTheNext() {
         node.elect(SELF);
         propose(put(1));
+        pass(OVERDUE);
         CompletableFuture<Outcome> behind = propose(put(2));
         pass(TIMEOUT);
         assertEquals(UNKNOWN, failure(behind));
@@ -190,6 +194,7 @@ class WriteQueueLeaderChangeTest extends WriteQueueFixture {
         pass(WriteQueue.RETRY);
         assertEquals("[1] [2]", batches());
 
+        pass(TIMEOUT.multipliedBy(2).plus(OVERDUE.multipliedBy(3)));
         propose(put(3));
         pass(TIMEOUT);
         node.elect(OTHER);
@@ -308,6 +313,7 @@ class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     void when_thisNodeDoesNotLead_then_theWritesOfOtherMembersGoBackToThem() {
         node.elect(SELF);
         CompletableFuture<List<Outcome>> appended = receive(List.of(put(1)));
+        pass(OVERDUE);
         CompletableFuture<List<Outcome>> waiting = receive(List.of(put(2)));
         propose(put(3));
         node.elect(OTHER);
@@ -326,6 +332,7 @@ class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     void when_theNodeStops_then_onlyWhatIsInFlightGoesOn() {
         node.elect(SELF);
         CompletableFuture<Outcome> inFlight = propose(put(1));
+        pass(OVERDUE);
         CompletableFuture<Outcome> waiting = propose(put(2));
         node.queue.stop();
         assertEquals("STOPPING: this node is shutting down", failure(waiting));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
@@ -63,57 +64,31 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void when_theWindowIsFull_then_aRenewalGoesAtTheNextRetryWithTheWritesThatWait(boolean leadsItself) {
-        node.elect(leadsItself ? TestQueue.SELF : OTHER);
+    void when_syncsTakeASecond_then_aRenewalDoesNotWaitForTheBatchesInFlight(boolean leadsItself) {
+        node.electUnderPressure(leadsItself ? TestQueue.SELF : OTHER);
+        pass(WriteQueue.RETRY);
+        propose(put(0));
+        pass(Duration.ofSeconds(1));
+        sent.removeFirst().end();
         IntStream.rangeClosed(1, 5).forEach(i -> propose(put(i)));
         int inFlight = sent.size();
 
         propose(new Write(new Command.RenewLease(7)));
-        pass(WriteQueue.RETRY);
-        propose(put(6));
-        pass(WriteQueue.RETRY);
+        pass(Pace.MAX_WAIT);
 
         assertEquals(inFlight + 1, sent.size());
-        assertEquals(5 - inFlight + 1, sent.get(inFlight).numbers().size());
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void when_aMessageHasARenewal_then_itDoesNotWaitForTheEntryInFlight(boolean isLock) {
-        Command renewal = isLock ? new Command.RenewLock(new byte[] {'k'}, 1, 0, "") : new Command.RenewLease(7);
-        node.elect(TestQueue.SELF);
-        propose(put(1));
-        receive(List.of(put(2), new Write(renewal)));
-        pass(WriteQueue.RETRY);
-        assertEquals("[1] [2, -1]", batches());
+        assertEquals(5 - inFlight + 1, sent.getLast().numbers().size());
     }
 
     @Test
     void when_manyLeasesAreRenewed_then_theyShareEntries() {
-        node.elect(TestQueue.SELF);
-        propose(put(1));
-        for (int retries = 0; retries < 2; retries++) {
-            IntStream.rangeClosed(1, 3).forEach(i -> propose(new Write(new Command.RenewLease(i))));
-            pass(WriteQueue.RETRY);
-        }
-        assertEquals("[1] [-1, -1, -1] [-1, -1, -1]", batches());
-    }
-
-    @Test
-    void when_theDiskHangs_then_renewalsGoEarlyOnlyUpToTheLimit() {
-        node.elect(TestQueue.SELF);
-        for (int lease = 1; lease <= 30; lease++) {
-            propose(new Write(new Command.RenewLease(lease)));
-            pass(WriteQueue.RETRY);
-        }
-        assertEquals(SendWindow.EARLY_IN_FLIGHT, sent.size());
-
-        sent.get(0).end();
+        node.electUnderPressure(TestQueue.SELF);
         pass(WriteQueue.RETRY);
-        assertEquals(SendWindow.EARLY_IN_FLIGHT + 1, sent.size());
-        assertEquals(
-                30 - SendWindow.EARLY_IN_FLIGHT,
-                sent.get(SendWindow.EARLY_IN_FLIGHT).numbers().size());
+        propose(put(1));
+        IntStream.rangeClosed(1, 3).forEach(i -> propose(new Write(new Command.RenewLease(i))));
+        sent.get(0).end();
+        pass(Duration.ZERO);
+        assertEquals("[1] [-1, -1, -1]", batches());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.leader.Proposer;
 import io.trivet.server.raft.level.ClusterLevel;
 import io.trivet.server.raft.level.LevelGate;
+import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.Integrity;
@@ -65,6 +66,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private final Leadership leadership;
     private final ClusterClock clock;
     private final TimerThread timer;
+    private final RoundTrip roundTrip;
     private final SimulatedSender sender;
     private final ClusterLevel level;
     private final WriteQueue writes;
@@ -99,11 +101,13 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 scheduler, "n" + member.id(), peer -> null, new LeaderConnection(scheduler), ignored -> {});
         this.clock = new ClusterClock(store::time, leadership, scheduler::nanoTime);
         this.timer = scheduler.timer("raft-timer");
+        this.roundTrip = new RoundTrip(scheduler);
         this.sender = new SimulatedSender(scheduler, network, member, logs, store, clock, wallMillis);
         this.level = new ClusterLevel(scheduler, store, leadership, this::members, sender);
         this.writes = new WriteQueue(
                 scheduler,
                 timer,
+                roundTrip,
                 sender,
                 level::mayAppend,
                 METRICS,
@@ -111,6 +115,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 Integer.MAX_VALUE,
                 RaftMember.ELECTION_TIMEOUT);
         this.gate = new LevelGate(store, deadline -> readBarrier(deadline, Runnable::run));
+        leadership.onSuccession(roundTrip::reset);
         leadership.onSuccession(writes::leaderChanged);
         leadership.onSuccession(() -> timer.execute(() -> level.check().thenRun(writes::leaderChanged)));
     }
@@ -261,6 +266,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         confirmedAt = confirmedAt == null ? begun : (Long) Math.max(confirmedAt, begun);
+                        roundTrip.record(scheduler.nanoTime() - begun);
                         fresh.complete(null);
                     } else {
                         scheduler.after(RETRY_NANOS, () -> startRound(deadline, fresh));
