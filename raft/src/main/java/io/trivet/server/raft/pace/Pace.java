@@ -22,11 +22,8 @@ public final class Pace {
     /** The most batches in flight. */
     public static final int MAX_IN_FLIGHT = 64;
 
-    /**
-     * The longest wait for other calls. On very slow disks, waiting for responses would cost a renewal several syncs, and
-     * its client needs two renewals within one TTL.
-     */
-    public static final Duration MAX_WAIT = Duration.ofMillis(50);
+    /** Longer than a collection or a busy CPU delays a response, and far shorter than an election timeout or a TTL. */
+    public static final Duration SLACK = Duration.ofMillis(50);
 
     /** About the CPU time that the members spend on a batch, whatever its size. A shorter wait pays if a call joins. */
     private static final long BATCH_NANOS = 500_000;
@@ -99,24 +96,28 @@ public final class Pace {
         } else if (inFlight >= MAX_IN_FLIGHT || isOverdue()) {
             return false;
         }
-        return !canGrow || !pressure.isHigh() || alarm.hasCome(sentAt + interval());
+        return !canGrow || !pressure.isHigh() || (!takesTurns() && alarm.hasCome(sentAt + interval()));
+    }
+
+    /** Whether a batch may go that must not wait for a response. It still gathers calls for {@link #SLACK}. */
+    public boolean maySendUrgent() {
+        return inFlight < MAX_IN_FLIGHT && alarm.hasCome(sentAt + SLACK.toNanos());
     }
 
     /** Whether batches wait for each other's responses. */
     public boolean takesTurns() {
-        return pressure.isHigh() && interval() == MAX_WAIT.toNanos();
+        return pressure.isHigh() && interval() >= roundTrip.nanos();
     }
 
     private boolean isOverdue() {
-        return clock.nanoTime() - silentSince > 2 * latency + MAX_WAIT.toNanos();
+        return clock.nanoTime() - silentSince > 2 * latency + SLACK.toNanos();
     }
 
-    /** The longest time between two batches under pressure. */
+    /** The time between two batches under pressure. */
     private long interval() {
         long trip = roundTrip.nanos();
-        long work = Math.max(BATCH_NANOS, (latency - path.roundTrips * trip) / path.lanes);
-        long interval = work < trip ? Math.max(work, trip / PER_ROUND_TRIP) : Long.MAX_VALUE;
-        return Math.min(interval, MAX_WAIT.toNanos());
+        long work = (latency - path.roundTrips * trip) / path.lanes;
+        return Math.max(work, Math.max(BATCH_NANOS, trip / PER_ROUND_TRIP));
     }
 
     public void sent() {

@@ -2,7 +2,8 @@
  * Linearizable reads: when a read may be served. The read path:
  *
  * <ol>
- *   <li>{@code Reads} receives it, and {@code ReadBarrier} queues it with others for the next round.
+ *   <li>{@code Reads} receives it, and {@code ReadBarrier} queues it for the next round, which
+ *       begins when {@code Pace} allows it.
  *   <li>{@code ReadRound} checks which node leads. A follower asks the leader for the read index:
  *       {@code FollowerRound}.
  *   <li>The leader takes the read index, for itself ({@code LeaderRound}) or for a follower ({@code ReadIndexes}).

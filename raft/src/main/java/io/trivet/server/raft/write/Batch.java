@@ -30,6 +30,8 @@ final class Batch implements Iterable<PendingWrite> {
     /** How many of the pending writes need an entry of their own. */
     private int solitary;
 
+    private int renewing;
+
     void addFirst(PendingWrite write) {
         pending.addFirst(write);
         count(write, 1);
@@ -58,6 +60,7 @@ final class Batch implements Iterable<PendingWrite> {
     private void count(PendingWrite write, int sign) {
         writes += sign * write.writes.size();
         solitary += write.sharesEntry ? 0 : sign;
+        renewing += write.hasRenewal ? sign : 0;
         bytes += (long) sign * write.bytes;
         smallBytes += write.isSmall() ? (long) sign * write.bytes : 0;
         weight += sign * write.weight;
@@ -102,6 +105,10 @@ final class Batch implements Iterable<PendingWrite> {
     /** Whether later writes can join the first one. They cannot pass a write that needs an entry of its own. */
     boolean canGrow() {
         return !isFull() && solitary == 0;
+    }
+
+    boolean hasRenewal() {
+        return renewing > 0;
     }
 
     /** Whether a write can share one entry with this batch. */

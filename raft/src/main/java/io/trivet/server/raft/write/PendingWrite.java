@@ -38,6 +38,8 @@ final class PendingWrite {
 
     final boolean sharesEntry;
 
+    final boolean hasRenewal;
+
     Deadline deadline;
 
     /** Fires at the deadline. */
@@ -64,11 +66,14 @@ final class PendingWrite {
         this.isForwarded = isForwarded;
         this.queuedAt = queuedAt;
         int allBytes = 0;
+        boolean renews = false;
         for (Write write : writes) {
+            renews |= write.command().isRenewal();
             allBytes += write.expectedBytes();
         }
         this.bytes = allBytes;
         this.weight = allBytes + outcomeBytes;
+        this.hasRenewal = renews;
         this.sharesEntry = writes.get(0).sharesEntry();
     }
 

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the next batch may go to one leader: when its {@link Pace} and {@link #BYTES_IN_FLIGHT} allow it.
  *
+ * <p>A renewal is urgent. Its entry must get a time before the lease expires, even while the disks stall, and its client
+ * needs two renewals to complete within one TTL.
+ *
  * <p>While entries take turns, the leader lingers after each. Clients usually write again as soon as they get a response;
  * without the pause they would always miss the batch with the writes that have been waiting. The pause ends once as many
  * writes wait as were in flight before, and at the latest after {@link #LINGER} of the time that the entry took. A lone
@@ -69,7 +72,7 @@ final class SendWindow {
         return !waiting.isEmpty()
                 && closedBy == null
                 && bytesInFlight < BYTES_IN_FLIGHT
-                && pace.maySend(canGrow)
+                && (pace.maySend(canGrow) || (waiting.hasRenewal() && pace.maySendUrgent()))
                 && (!canGrow || waiting.size() >= expectedWrites || alarm.hasCome(lingersUntil));
     }
 

@@ -89,7 +89,7 @@ class LongEntryWriteTest extends WriteQueueFixture {
         node.elect(TestQueue.OTHER);
         status = status(role, unapplied, hangs);
         IntStream.range(0, 4).forEach(i -> patient(put(i)));
-        pass(Pace.MAX_WAIT.plusMillis(1));
+        pass(Pace.SLACK.plusMillis(1));
         leader.follow(TestQueue.OTHER, sent.getFirst().outcomes());
         CompletableFuture<Outcome> queued = patient(put(9));
 

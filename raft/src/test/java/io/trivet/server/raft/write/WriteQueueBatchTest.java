@@ -146,8 +146,8 @@ class WriteQueueBatchTest extends WriteQueueFixture {
     @Test
     void when_anEntryTookLong_then_thePauseIsTwentyMillis() {
         propose(put(1));
-        pass(Duration.ofSeconds(1));
         propose(put(2));
+        pass(Duration.ofSeconds(1));
         sent.get(0).end();
         pass(Duration.ofMillis(19));
         assertEquals("[1]", batches());

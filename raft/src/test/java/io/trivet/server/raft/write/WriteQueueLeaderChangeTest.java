@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class WriteQueueLeaderChangeTest extends WriteQueueFixture {
     /** After this time without a response, writes wait for it. */
-    private static final Duration OVERDUE = Pace.MAX_WAIT.plusMillis(1);
+    private static final Duration OVERDUE = Pace.SLACK.plusMillis(1);
 
     @Test
     void when_thereIsNoLeader_then_aWriteGoesToTheNextAtOnce() {

@@ -7,6 +7,7 @@ import static io.trivet.server.raft.write.TestQueue.written;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.raft.pace.Pace;
@@ -74,10 +75,32 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
         int inFlight = sent.size();
 
         propose(new Write(new Command.RenewLease(7)));
-        pass(Pace.MAX_WAIT);
+        pass(Pace.SLACK);
 
         assertEquals(inFlight + 1, sent.size());
         assertEquals(5 - inFlight + 1, sent.getLast().numbers().size());
+    }
+
+    /** From then on, leases get a grace period. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void when_theDisksStall_then_renewalsReachTheLogUntilThatCountsAsAStall(boolean isLock) {
+        Command renewal = isLock ? new Command.RenewLock(new byte[] {'k'}, 1, 0, "") : new Command.RenewLease(7);
+        node.elect(TestQueue.SELF);
+        propose(put(1));
+        pass(Pace.SLACK.multipliedBy(2));
+        int renewals = 0;
+        for (; renewals < ClusterTime.MAX_SILENCE_MILLIS / 10; renewals++) {
+            receive(List.of(new Write(renewal)));
+            pass(Duration.ofMillis(10));
+        }
+        assertEquals(1 + renewals, sent.stream().mapToInt(batch -> batch.writes().size()).sum());
+
+        for (int i = 0; i < 100; i++) {
+            receive(List.of(new Write(renewal)));
+            pass(Pace.SLACK);
+        }
+        assertEquals(Pace.MAX_IN_FLIGHT, sent.size());
     }
 
     @Test
