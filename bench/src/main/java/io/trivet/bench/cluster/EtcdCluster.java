@@ -73,28 +73,36 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
 
     /** Starts three members below {@code parent}; does not wait until they serve. */
     public static EtcdCluster start(Path parent) {
-        return start(parent, 3, null, List.of());
+        return start(parent, 3, null);
     }
 
     /**
      * Starts members below {@code parent}; does not wait until they serve.
      *
      * @param tls the certificates that members require of clients and of each other; {@link #interfaces} cannot use them
-     * @param wrapper see {@link #wrap}
      */
-    public static EtcdCluster start(Path parent, int members, @Nullable KubeadmCertificates tls, List<String> wrapper) {
+    public static EtcdCluster start(Path parent, int members, @Nullable KubeadmCertificates tls) {
         EtcdCluster cluster = new EtcdCluster(parent, "etcd", NodeAddress.onLoopback(members), null, tls);
-        cluster.wrap(wrapper);
         cluster.startAll();
         return cluster;
     }
 
     /** Starts three members, each in a network namespace if the machine permits it. {@link #isolate} needs that. */
     public static EtcdCluster startApart(Path parent) {
+        return start(parent, 3, List.of(), Own.NETWORK.missing().isEmpty());
+    }
 
-        Namespaces namespaces = Own.NETWORK.missing().isEmpty() ? Namespaces.create(3) : null;
-        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(3) : namespaces.members();
+    /**
+     * Starts members below {@code parent}; does not wait until they serve.
+     *
+     * @param wrapper see {@link #wrap}
+     * @param apart whether each member gets a network namespace
+     */
+    public static EtcdCluster start(Path parent, int count, List<String> wrapper, boolean apart) {
+        Namespaces namespaces = apart ? Namespaces.create(count) : null;
+        List<NodeAddress> members = namespaces == null ? NodeAddress.onLoopback(count) : namespaces.members();
         EtcdCluster cluster = new EtcdCluster(parent, "etcd", members, namespaces, null);
+        cluster.wrap(wrapper);
         cluster.startAll();
         return cluster;
     }
@@ -141,6 +149,11 @@ public final class EtcdCluster extends GrpcTarget implements FailingCluster {
     @Override
     public void reconnect() {
         Objects.requireNonNull(namespaces).reconnect();
+    }
+
+    @Override
+    public void delay(Duration roundTrip) {
+        Objects.requireNonNull(namespaces).delayAll(roundTrip);
     }
 
     /** With the JSON gateway, each client has its own connection. */

@@ -42,6 +42,11 @@ public abstract class GrpcTarget implements Target {
         channels.disconnect();
     }
 
+    /** Delays the packets between the members, each of which must have a network namespace. Clients get no delay. */
+    public void delay(Duration roundTrip) {
+        throw new UnsupportedOperationException("the members were not started here");
+    }
+
     /** Saves a backup through the first member, with the system's own tool, and returns how long that took. */
     public abstract Duration save(Path file);
 

@@ -66,11 +66,16 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
         return start(LocalCluster.layOut(parent, spec), tls != null);
     }
 
-    /** Starts nodes of any build, with a command that wraps each one's command line, and waits until all are ready. */
-    public static TrivetCluster start(Path parent, int nodes, ProjectRoot build, List<String> wrapper) {
+    /**
+     * Starts nodes of any build, and waits until all are ready.
+     *
+     * @param wrapper a command that wraps each node's command line
+     * @param apart whether each node gets a network namespace
+     */
+    public static TrivetCluster start(Path parent, int nodes, ProjectRoot build, List<String> wrapper, boolean apart) {
         // The CPU time of a compiler thread that has exited would count as that of requests.
         ClusterSpec spec = spec(nodes).withJavaOptions("-XX:-UseDynamicNumberOfCompilerThreads");
-        LocalCluster cluster = LocalCluster.layOut(parent, spec);
+        LocalCluster cluster = LocalCluster.layOut(parent, apart ? spec.withOwn(Own.NETWORK) : spec);
         for (NodeProcess node : cluster.nodes()) {
             node.install(build);
             node.wrap(wrapper);
@@ -161,6 +166,11 @@ public final class TrivetCluster extends TrivetEndpoints implements FailingClust
     @Override
     public void isolate(int member) {
         cluster.links().orElseThrow().isolate(cluster.nodes().get(member));
+    }
+
+    @Override
+    public void delay(Duration roundTrip) {
+        cluster.links().orElseThrow().delayAll(roundTrip);
     }
 
     /** Mutes a node until {@link #reconnect}: see {@link Links#mute}. */

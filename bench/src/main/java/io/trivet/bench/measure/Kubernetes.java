@@ -74,7 +74,7 @@ final class Kubernetes extends Benchmark {
             Contender<GrpcTarget> trivet = driver.start(TRIVET, () -> TrivetCluster.start(parent, nodes, pki));
             ControlPlane ours = new ControlPlane(parent, trivet, pki, out);
             Turn turn = ours.turn("new " + start);
-            Contender<GrpcTarget> etcd = driver.start(ETCD, () -> EtcdCluster.start(parent, nodes, pki, List.of()));
+            Contender<GrpcTarget> etcd = driver.start(ETCD, () -> EtcdCluster.start(parent, nodes, pki));
             ControlPlane theirs = new ControlPlane(parent, etcd, pki, out);
             first.add(new TreeMap<>(Map.of(TRIVET, turn, ETCD, theirs.turn("new " + start))).descendingMap());
             if (start == starts) {

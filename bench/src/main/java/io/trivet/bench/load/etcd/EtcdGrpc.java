@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
@@ -80,6 +82,16 @@ public class EtcdGrpc implements Connection {
         RangeRequest request =
                 range(start, end, limit).setSerializable(!linearizable).build();
         call(KVGrpc.getRangeMethod(), request, listener, EtcdGrpc::listed);
+    }
+
+    /** Opens a stream for each renewal, as {@code KeepAliveOnce} in etcd's client does. */
+    @Override
+    public void renew(long lease, ResponseListener listener) {
+        call(
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
+                listener,
+                (response, to) -> to.renewed(response.getTTL() > 0 ? response.getID() : 0));
     }
 
     protected static RangeRequest.Builder range(byte[] start, byte[] end, int limit) {

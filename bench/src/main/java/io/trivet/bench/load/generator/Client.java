@@ -106,6 +106,7 @@ final class Client implements ResponseListener {
             case CAS -> connection.compareAndSet(first, newRecords(keys).get(0).value(), revision, this);
             case TXN -> connection.setAll(newRecords(keys), revision, this);
             case COUNT -> connection.count(this);
+            case RENEW -> connection.renew(keys[0], this);
         }
     }
 
@@ -171,6 +172,14 @@ final class Client implements ResponseListener {
     public void counted(long records) {
         if (records != ledger.writtenKeys()) {
             ledger.violation("the count is " + records + ", not " + ledger.writtenKeys());
+        }
+        succeeded();
+    }
+
+    @Override
+    public void renewed(long lease) {
+        if (lease != task.keys()[0]) {
+            ledger.violation("lease " + task.keys()[0] + (lease == 0 ? " is missing" : " was renewed as " + lease));
         }
         succeeded();
     }

@@ -47,6 +47,10 @@ public interface Connection {
         throw new UnsupportedOperationException("no counts");
     }
 
+    default void renew(long lease, ResponseListener listener) {
+        throw new UnsupportedOperationException("no leases");
+    }
+
     /** Abandons the call in flight; its listener is not called. Another call may follow. */
     void abandon();
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -91,9 +92,9 @@ public final class Generator implements AutoCloseable {
         run(next, work, schedule, turns, true);
     }
 
-    /** Returns the latencies of all turns since the last call of this method, in nanoseconds. */
-    public Histogram drainLatencies() {
-        Histogram latencies = turns.result(0).latency();
+    /** Returns the latencies of all turns since the last call of this method, in nanoseconds, by kind. */
+    public Map<Kind, Histogram> drainLatencies() {
+        Map<Kind, Histogram> latencies = turns.result(0).latencies();
         turns = new Recorder(UNLIMITED, second -> {});
         return latencies;
     }

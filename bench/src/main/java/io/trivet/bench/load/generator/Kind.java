@@ -7,5 +7,7 @@ public enum Kind {
     CAS,
     LIST,
     TXN,
-    COUNT
+    COUNT,
+    /** Renews a lease. The number of the task's key is the lease's id. */
+    RENEW
 }

@@ -17,6 +17,9 @@ public interface ResponseListener {
     /** The system has this number of records. */
     void counted(long records);
 
+    /** The lease with this id was renewed; 0 if the system does not have the requested lease. */
+    void renewed(long lease);
+
     /** There is no such key. */
     void missing();
 

@@ -1,5 +1,7 @@
 package io.trivet.bench.load.generator;
 
+import java.util.random.RandomGenerator;
+
 /**
  * Decides when a client makes its calls. Latency is measured from that time, not from when the call could be sent. So a
  * system that stalls is charged for all the calls that it delayed, and not only for the one in flight ("coordinated
@@ -27,6 +29,16 @@ public interface Schedule {
     static Schedule fixedRate(double callsPerSecond, int clients) {
         double interval = 1e9 / callsPerSecond;
         return (client, call, now) -> (long) ((call * clients + client) * interval);
+    }
+
+    /**
+     * Makes calls at random times, as many independent users do: a Poisson process. It serves one run. A client that is
+     * free takes the next time, so a call is sent late only if it has as many calls before it in flight as there are
+     * clients.
+     */
+    static Schedule random(double callsPerSecond, RandomGenerator random) {
+        double[] last = {0};
+        return (client, call, now) -> (long) (last[0] += random.nextExponential() * 1e9 / callsPerSecond);
     }
 
     /** Returns a fixed rate, or the closed loop if the rate is 0. */

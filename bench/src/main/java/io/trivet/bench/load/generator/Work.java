@@ -31,7 +31,7 @@ public interface Work {
             Kind kind = mix.kind(random.nextInt(100));
             int key = random.nextInt(keys);
             return switch (kind) {
-                case GET, SET, CAS, COUNT -> new Task(kind, key);
+                case GET, SET, CAS, COUNT, RENEW -> new Task(kind, key);
                 case TXN -> new Task(kind, key, (key + keys / 2) % keys);
                 case LIST -> new Task(kind, range(key % Math.max(1, keys - PAGE + 1), Math.min(PAGE, keys)));
             };
@@ -53,6 +53,12 @@ public interface Work {
     static Work inOrder(Kind kind, int first, int keys) {
         int[] next = {first};
         return () -> new Task(kind, next[0]++ % keys);
+    }
+
+    /** Returns the calls of this work and of another in alternation. */
+    default Work alternatingWith(Work other) {
+        int[] made = {0};
+        return () -> made[0]++ % 2 == 0 ? next() : other.next();
     }
 
     /** Returns this work, limited to a number of calls. */

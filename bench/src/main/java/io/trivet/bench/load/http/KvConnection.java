@@ -15,9 +15,10 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 
-/** Reads and writes records at {@code /v1/kv/}, over one connection to one node. */
+/** Reads and writes records at {@code /v1/kv/}, and renews leases, over one connection to one node. */
 public final class KvConnection extends HttpConnection {
 
     private static final String RECORDS = "/v1/kv/";
@@ -71,6 +72,12 @@ public final class KvConnection extends HttpConnection {
         send("POST /v1/txn", "", bytes, listener, ifOk(KvConnection::transacted));
     }
 
+    @Override
+    public void renew(long lease, ResponseListener listener) {
+        String path = "/v1/leases/" + Long.toHexString(lease) + "/keepalive";
+        send("POST " + path, "", new byte[0], listener, KvConnection::renewed);
+    }
+
     private static String text(byte[] key) {
         return new String(key, StandardCharsets.US_ASCII);
     }
@@ -98,6 +105,14 @@ public final class KvConnection extends HttpConnection {
         switch (response.status().code()) {
             case 201, 204 -> listener.written(etag(response));
             case 412 -> listener.conflict();
+            default -> listener.failed(errorCode(response));
+        }
+    }
+
+    private static void renewed(FullHttpResponse response, ResponseListener listener) throws IOException {
+        switch (response.status().code()) {
+            case 200 -> listener.renewed(HexFormat.fromHexDigitsToLong(json(response).path("id").asText()));
+            case 404 -> listener.renewed(0);
             default -> listener.failed(errorCode(response));
         }
     }

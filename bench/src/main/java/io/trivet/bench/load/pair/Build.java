@@ -4,6 +4,7 @@ import io.trivet.bench.cluster.EtcdCluster;
 import io.trivet.bench.cluster.GrpcTarget;
 import io.trivet.bench.cluster.TrivetCluster;
 import io.trivet.torture.cluster.ProjectRoot;
+import io.trivet.torture.cluster.SlowSync;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.options.UsageException;
 import java.nio.file.Files;
@@ -51,10 +52,11 @@ record Build(String name, @Nullable ProjectRoot root) {
                 .strip();
     }
 
-    /** Starts members below a directory, with the wrapper's words before their command lines. */
-    GrpcTarget start(Path directory, int members, List<String> wrapper) {
+    /** Starts members below a directory. Their packets are not delayed yet. */
+    GrpcTarget start(Path directory, Machines machines) {
+        List<String> wrapper = SlowSync.wrapper(machines.syncDelay());
         return root == null
-                ? EtcdCluster.start(directory, members, null, wrapper)
-                : TrivetCluster.start(directory, members, root, wrapper);
+                ? EtcdCluster.start(directory, machines.count(), wrapper, machines.areApart())
+                : TrivetCluster.start(directory, machines.count(), root, wrapper, machines.areApart());
     }
 }

@@ -21,8 +21,8 @@ enum Figure {
     COMPILER_SECONDS("JIT compilers", "s"),
     PERIODIC_SECONDS("integrity checks and monitor", "s");
 
-    /** The figures that every line has. */
-    static final Set<Figure> PER_OPERATION = Collections.unmodifiableSet(EnumSet.range(CPU_MICROS, P99_MILLIS));
+    /** The figures that are compared between builds, on the lines that have them. */
+    static final Set<Figure> JUDGED = Collections.unmodifiableSet(EnumSet.range(CPU_MICROS, EVENT_LAG_MILLIS));
 
     private final String title;
     private final String unit;

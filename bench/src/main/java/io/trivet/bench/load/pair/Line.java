@@ -1,21 +1,13 @@
 package io.trivet.bench.load.pair;
 
-import io.trivet.bench.load.generator.Schedule;
-import java.util.EnumSet;
 import java.util.Locale;
-import java.util.Set;
 
 /**
  * One line of the result: a workload, and how it is sent.
  *
- * @param clients how many requests may be in flight
  * @param percent of the usual number of operations and keys
  */
-record Line(Workload workload, Api api, int clients, int percent) {
-    private static final int TURNS_PER_WARM_UP_TURN = 5;
-
-    /** Writes overlap at this rate. At full speed, the wait for a CPU would hide the delay of their events. */
-    private static final int WATCHED_SETS_PER_SECOND = 500;
+record Line(Workload workload, Api api, Role to, Traffic traffic, int percent) {
 
     enum Api {
         HTTP,
@@ -28,39 +20,43 @@ record Line(Workload workload, Api api, int clients, int percent) {
         }
     }
 
-    /** The figures that are judged. */
-    Set<Figure> figures() {
-        return workload.isWatched() ? EnumSet.range(Figure.CPU_MICROS, Figure.EVENT_LAG_MILLIS) : Figure.PER_OPERATION;
+    /** The members that get the calls. */
+    enum Role {
+        ALL,
+        LEADER,
+        FOLLOWER;
+
+        /** Returns a client's member, counted from the leader. */
+        int member(int client) {
+            return switch (this) {
+                case ALL -> client;
+                case LEADER -> 0;
+                case FOLLOWER -> 1;
+            };
+        }
+
+        /** Returns its name on a command line. */
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    Schedule schedule() {
-        return Schedule.of(workload.isWatched() && clients > 1 ? WATCHED_SETS_PER_SECOND : 0, clients);
+    Traffic.Turns measured() {
+        return traffic.measured(workload, percent);
     }
 
-    int operationsPerTurn() {
-        return clients == 1 ? 1 : clients * workload.operationsPerClient();
-    }
-
-    /** How many turns of each cluster are measured. */
-    int turns() {
-        return Math.max(1, scaled(workload.operations(clients)) / operationsPerTurn());
+    Traffic.Turns warmUp() {
+        return traffic.warmUp(measured());
     }
 
     /** How many operations of each cluster are measured. */
     int operations() {
-        return turns() * operationsPerTurn();
-    }
-
-    int warmUpTurns() {
-        return Math.max(1, turns() / TURNS_PER_WARM_UP_TURN);
-    }
-
-    int scaled(int usual) {
-        return usual * percent / 100;
+        return measured().operations();
     }
 
     @Override
     public String toString() {
-        return workload + ", " + api + ", " + clients + (clients == 1 ? " client" : " clients");
+        return workload + ", " + api + ", " + (to == Role.ALL ? "" : to + ", ") + traffic;
     }
 }

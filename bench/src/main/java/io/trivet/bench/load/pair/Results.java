@@ -10,11 +10,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.commons.math3.stat.StatUtils;
 
 /** The figures of all rounds, and the report on them. Build 0 is compared with each of the others. */
 final class Results {
@@ -27,7 +29,7 @@ final class Results {
     private final List<String> builds;
 
     /** The figures by line, round and build. */
-    private final Map<Line, List<List<Map<Figure, Double>>>> lines = new LinkedHashMap<>();
+    private final SequencedMap<Line, List<List<Map<Figure, Double>>>> lines = new LinkedHashMap<>();
 
     private enum Finding {
         WORSE,
@@ -49,25 +51,58 @@ final class Results {
         return new TreeMap<>(Map.of("builds", builds, "settings", settings, "lines", lines));
     }
 
-    /** A table and the findings for each other build. Needs two rounds. */
+    /** The figures of all builds side by side. From two rounds on, also a table and the findings for each other build. */
     String text() {
-        StringBuilder text = new StringBuilder();
-        for (int other = 1; other < builds.size(); other++) {
+        StringBuilder text = new StringBuilder(sideBySide());
+        boolean hasErrors = lines.values().stream().allMatch(rounds -> rounds.size() > 1);
+        for (int other = 1; hasErrors && other < builds.size(); other++) {
             text.append("\nPer operation: ").append(builds.get(0));
             text.append("\nChange from:   ")
                     .append(builds.get(other))
                     .append(", with its error at 95 % confidence\n\n");
-            text.append(table(Figure.PER_OPERATION, other)).append(table(Set.of(Figure.EVENT_LAG_MILLIS), other));
+            text.append(table(perOperation(), other)).append(table(List.of(Figure.EVENT_LAG_MILLIS), other));
             text.append(leftOut(Figure.COMPILER_SECONDS, other)).append(leftOut(Figure.PERIODIC_SECONDS, other));
             text.append('\n').append(findings(other)).append(blindSpots(other));
         }
         return text.toString();
     }
 
+    private String sideBySide() {
+        List<Integer> columns = IntStream.range(0, builds.size()).boxed().toList();
+        StringBuilder table = new StringBuilder("\nMedian and p99 in ms, and CPU time per operation in us:\n");
+        columns.forEach(build -> table.append("  " + (build + 1) + ": " + builds.get(build) + "\n"));
+        table.append(row("", columns, build -> Integer.toString(build + 1)));
+        lines.keySet().forEach(line -> table.append(row(line.toString(), columns, build -> cell(line, build))));
+        return table.toString();
+    }
+
+    private String cell(Line line, int build) {
+        return String.format(
+                Locale.ROOT,
+                "%7.2f %7.2f %6.0f",
+                StatUtils.geometricMean(values(line, Figure.MEDIAN_MILLIS, build)),
+                StatUtils.geometricMean(values(line, Figure.P99_MILLIS, build)),
+                StatUtils.geometricMean(values(line, Figure.CPU_MICROS, build)));
+    }
+
+    /** Returns the figures of a line that were measured, and are judged. */
+    private List<Figure> judged(Line line) {
+        Map<Figure, Double> measured =
+                Objects.requireNonNull(lines.get(line)).getFirst().getFirst();
+        return Figure.JUDGED.stream().filter(measured::containsKey).toList();
+    }
+
+    /** Returns the judged figures that lines have whatever their workload. */
+    private List<Figure> perOperation() {
+        return judged(lines.firstEntry().getKey()).stream()
+                .filter(figure -> figure != Figure.EVENT_LAG_MILLIS)
+                .toList();
+    }
+
     /** Formats the lines that have these figures. Empty if there is none. */
-    private String table(Set<Figure> columns, int other) {
+    private String table(List<Figure> columns, int other) {
         List<Line> rows = lines.keySet().stream()
-                .filter(line -> line.figures().containsAll(columns))
+                .filter(line -> judged(line).containsAll(columns))
                 .toList();
         if (rows.isEmpty()) {
             return "";
@@ -78,10 +113,14 @@ final class Results {
         return table + row("typical error", columns, figure -> medianError(rows, figure, other)) + "\n";
     }
 
-    private static String row(String title, Set<Figure> columns, Function<Figure, String> cell) {
+    private <C> String row(String title, List<C> columns, Function<C, String> cell) {
+        int longest = lines.keySet().stream()
+                .mapToInt(line -> line.toString().length())
+                .max()
+                .orElse(0);
         return columns.stream()
-                .map(figure -> String.format(Locale.ROOT, " %25s", cell.apply(figure)))
-                .collect(Collectors.joining("", String.format(Locale.ROOT, "%-33s", title), "\n"));
+                .map(column -> String.format(Locale.ROOT, " %25s", cell.apply(column)))
+                .collect(Collectors.joining("", title + " ".repeat(Math.max(0, longest - title.length())), "\n"));
     }
 
     private static String cell(Figure figure, Difference difference) {
@@ -116,7 +155,7 @@ final class Results {
     private String findings(int other) {
         Map<Finding, String> found = new EnumMap<>(Finding.class);
         for (Line line : lines.keySet()) {
-            for (Figure figure : line.figures()) {
+            for (Figure figure : judged(line)) {
                 Difference difference = difference(line, figure, other);
                 judge(figure, difference)
                         .ifPresent(finding ->
@@ -134,7 +173,7 @@ final class Results {
     /** Counts the lines without a finding whose error could hide a loss. */
     private String blindSpots(int other) {
         StringJoiner counts = new StringJoiner(", ", "Further lines whose error could hide a loss of 10 %: ", ".\n");
-        for (Figure figure : Figure.PER_OPERATION) {
+        for (Figure figure : perOperation()) {
             long hidden = lines.keySet().stream()
                     .map(line -> difference(line, figure, other))
                     .filter(difference ->
@@ -147,7 +186,7 @@ final class Results {
 
     private Optional<Finding> judge(Figure figure, Difference difference) {
         int figures =
-                lines.keySet().stream().mapToInt(line -> line.figures().size()).sum();
+                lines.keySet().stream().mapToInt(line -> judged(line).size()).sum();
         double change = difference.change();
         if (Math.abs(change) >= RESOLUTION && difference.isSignificantAmong(figures)) {
             return Optional.of(change > 0 ? Finding.WORSE : Finding.BETTER);

@@ -39,18 +39,19 @@ final class Round implements AutoCloseable {
     private final List<Cluster> clusters;
     private final Random random = new Random();
 
-    /** The running members of a build, with a counter of each member's allocations. */
+    /** The running members of a build, with a counter of each member's allocations, if they are on loopback. */
     record Cluster(Contender<GrpcTarget> contender, List<Allocations> allocations) {}
 
     /** Starts the clusters at the same time, so that they are equally old. Each has a numbered directory. */
-    Round(Driver driver, List<Build> builds, Path directory, int members, List<String> wrapper) {
+    Round(Driver driver, List<Build> builds, Path directory, Machines machines) {
         this.driver = driver;
         driver.neverFreeze();
         clusters = atOnce(builds.size(), i -> {
             Build build = builds.get(i);
             Path own = directory.resolve("cluster" + (i + 1));
-            Contender<GrpcTarget> contender = driver.start(build.name(), () -> build.start(own, members, wrapper));
-            return new Cluster(contender, Allocations.of(contender.target()));
+            Contender<GrpcTarget> contender = driver.start(build.name(), () -> build.start(own, machines));
+            // A JVM accepts local JMX connections only from its own network namespace.
+            return new Cluster(contender, machines.areApart() ? List.of() : Allocations.of(contender.target()));
         });
     }
 
@@ -72,6 +73,11 @@ final class Round implements AutoCloseable {
         });
     }
 
+    /** Delays the packets between each cluster's members from now on. */
+    void delay(Duration roundTrip) {
+        clusters.forEach(cluster -> cluster.contender().target().delay(roundTrip));
+    }
+
     /** Returns the result of each build. */
     List<Trial.Result> measure(Line line) {
         List<Ledger> ledgers = atOnce(clusters.size(), i -> fill(clusters.get(i).contender(), line));
@@ -81,25 +87,25 @@ final class Round implements AutoCloseable {
             for (int i = 0; i < clusters.size(); i++) {
                 trials.add(new Trial(clusters.get(i), ledgers.get(i), line, seed));
             }
-            rotate(trials, line, line.warmUpTurns());
+            rotate(trials, line, line.warmUp());
             trials.forEach(Trial::endWarmUp);
             trials.forEach(Trial::startClocks);
-            rotate(trials, line, line.turns());
+            rotate(trials, line, line.measured());
             trials.forEach(Trial::stopClocks);
             List<Trial.Result> results = trials.stream().map(Trial::result).toList();
-            trials.forEach(trial -> trial.check(seed));
+            trials.forEach(trial -> trial.finish(seed));
             return results;
         } finally {
             trials.forEach(Trial::close);
         }
     }
 
-    private void rotate(List<Trial> trials, Line line, int turns) {
+    private void rotate(List<Trial> trials, Line line, Traffic.Turns turns) {
         List<Trial> order = new ArrayList<>(trials);
-        for (int turn = 0; turn < turns; turn++) {
+        for (int turn = 0; turn < turns.count(); turn++) {
             Collections.shuffle(order, random);
             for (Trial trial : order) {
-                trial.takeTurn();
+                trial.takeTurn(turns.operationsEach());
                 if (line.workload().writes()) {
                     LockSupport.parkNanos(PAUSE_AFTER_WRITES_NANOS);
                 }

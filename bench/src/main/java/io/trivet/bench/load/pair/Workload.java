@@ -1,6 +1,7 @@
 package io.trivet.bench.load.pair;
 
 import io.trivet.bench.load.generator.Keyspace;
+import io.trivet.bench.load.generator.Kind;
 import io.trivet.bench.load.generator.Mix;
 import io.trivet.bench.load.generator.Work;
 import java.util.Locale;
@@ -9,7 +10,10 @@ import java.util.Locale;
 enum Workload {
     SET(150, 1_600),
     GET(300, 3_200),
+    GET_BESIDE_SET(200, 1_600),
     TXN(120, 960),
+    UPDATE(120, 960),
+    RENEWAL(150, 1_600),
     LIST(150, 640),
     EVENT_LEADER(120, 640),
     EVENT_FOLLOWER(120, 640),
@@ -47,6 +51,11 @@ enum Workload {
         return this != GET && this != LIST && this != GET_6K;
     }
 
+    /** Whether the latency of these calls counts. */
+    boolean times(Kind kind) {
+        return this != GET_BESIDE_SET || kind == Kind.GET;
+    }
+
     boolean isWatched() {
         return this == EVENT_LEADER || this == EVENT_FOLLOWER;
     }
@@ -58,14 +67,14 @@ enum Workload {
 
     /** Lines share their keys, unless they create them. */
     Keyspace keyspace(Line line) {
-        int keys = Math.max(Work.PAGE, line.scaled(KEYS));
+        int keys = Math.max(Work.PAGE, KEYS * line.percent() / 100);
         return switch (this) {
-            case SET, GET, TXN, LIST, EVENT_LEADER, EVENT_FOLLOWER -> new Keyspace(keys, SMALL_BYTES);
+            case SET, GET, GET_BESIDE_SET, TXN, UPDATE, RENEWAL, LIST, EVENT_LEADER, EVENT_FOLLOWER -> new Keyspace(keys, SMALL_BYTES);
             case GET_6K, SET_6K -> new Keyspace("large-", keys, LARGE_BYTES);
             case CREATE_6K ->
                 new Keyspace(
-                        line.api() + "-" + line.clients() + "-",
-                        (line.warmUpTurns() + line.turns()) * line.operationsPerTurn() * CREATED_AT_ONCE,
+                        line.toString().replaceAll("\\W+", "-") + "-",
+                        (line.warmUp().operations() + line.operations()) * CREATED_AT_ONCE,
                         LARGE_BYTES);
         };
     }
@@ -74,7 +83,10 @@ enum Workload {
         return switch (this) {
             case SET, SET_6K, EVENT_LEADER, EVENT_FOLLOWER -> Work.random(Mix.SET, keys, seed);
             case GET, GET_6K -> Work.random(Mix.GET, keys, seed);
+            case GET_BESIDE_SET -> GET.work(keys, seed).alternatingWith(SET.work(keys, seed + 1));
             case TXN -> Work.random(Mix.TXN, keys, seed);
+            case UPDATE -> Work.inOrder(Kind.CAS, 0, keys); // random keys would conflict
+            case RENEWAL -> Leases.renewals();
             case LIST -> Work.random(Mix.LIST, keys, seed);
             case CREATE_6K -> Work.fill(keys, CREATED_AT_ONCE);
         };

@@ -9,6 +9,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
@@ -142,8 +143,8 @@ class GeneratorTest {
             Work sets = Work.random(Mix.SET, keyspace.keys(), 1);
             generator.turn(sets.limit(4), Schedule.closedLoop(), 2);
             generator.turn(sets.limit(1), Schedule.closedLoop(), 1);
-            assertEquals(5, generator.drainLatencies().getTotalCount());
-            assertEquals(0, generator.drainLatencies().getTotalCount());
+            assertEquals(5, generator.drainLatencies().get(Kind.SET).getTotalCount());
+            assertEquals(Map.of(), generator.drainLatencies());
         }
     }
 }

@@ -80,6 +80,11 @@ class KvConnectionTest {
         }
 
         @Override
+        public void renewed(long lease) {
+            told.add("renewed " + lease);
+        }
+
+        @Override
         public void missing() {
             told.add("missing");
         }

@@ -62,8 +62,9 @@ class PairIT {
             JsonNode lastRound = result.path("lines").path(line.toString()).path(1);
             assertEquals(2, lastRound.size(), line::toString);
             for (JsonNode build : lastRound) {
-                for (Figure figure : line.figures()) {
-                    assertTrue(build.path(figure.key()).asDouble() > 0, line + ": " + build);
+                for (Figure figure : Figure.JUDGED) {
+                    boolean applies = figure != Figure.EVENT_LAG_MILLIS || line.workload().isWatched();
+                    assertEquals(applies, build.path(figure.key()).asDouble() > 0, line + ": " + build);
                 }
                 assertTrue(
                         !line.workload().writes() || build.path("median_millis").asDouble() >= SYNC_MILLIS,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -78,7 +79,7 @@ class ResultsTest {
                 Map<Figure, Double> ours = figures(machine, noise);
                 ours.merge(Figure.CPU_MICROS, clients == 1 ? factor : 1, (a, b) -> a * b);
                 results.add(
-                        new Line(Workload.SET, Line.Api.HTTP, clients, 100), List.of(ours, figures(machine, noise)));
+                        new Line(Workload.SET, Line.Api.HTTP, Line.Role.ALL, new Traffic.ClosedLoop(clients), 100), List.of(ours, figures(machine, noise)));
             }
         }
         return results.text();
@@ -86,7 +87,7 @@ class ResultsTest {
 
     private Map<Figure, Double> figures(double machine, double noise) {
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
-        for (Figure figure : Figure.values()) {
+        for (Figure figure : EnumSet.complementOf(EnumSet.of(Figure.EVENT_LAG_MILLIS))) {
             figures.put(figure, machine * Math.exp(noise * random.nextGaussian()));
         }
         return figures;

@@ -91,11 +91,7 @@ public final class Links {
 
     /** As {@link #delay}, with each node in a site of its own. */
     public void delayAll(Duration roundTrip) {
-        for (NodeProcess node : nodes) {
-            List<NodeProcess> others =
-                    nodes.stream().filter(other -> other != node).toList();
-            DelayLine.install(namespaces, nodes.indexOf(node), hosts(others), roundTrip.dividedBy(2));
-        }
+        namespaces.delayAll(roundTrip);
     }
 
     /** Undoes {@link #delayAll}. */

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -118,6 +120,16 @@ public final class Namespaces implements AutoCloseable {
     public void reconnect() {
         for (int node = 0; node < names.size(); node++) {
             filter(node, List.of());
+        }
+    }
+
+    /** Delays each packet between two nodes by half of the round trip. See {@link DelayLine#missing}. */
+    public void delayAll(Duration roundTrip) {
+        for (int node = 0; node < names.size(); node++) {
+            List<String> others = new ArrayList<>(
+                    IntStream.range(0, names.size()).mapToObj(this::host).toList());
+            others.remove(node);
+            DelayLine.install(this, node, others, roundTrip.dividedBy(2));
         }
     }
 
