@@ -5,10 +5,12 @@
 #include <net/if.h>
 #include <netinet/ip.h>
 #include <poll.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
@@ -48,6 +50,10 @@ int main(int count, char **words) {
   int out = checked(socket(AF_INET, SOCK_RAW, IPPROTO_RAW), "socket");
   checked(setsockopt(out, SOL_SOCKET, SO_BINDTODEVICE, words[2], strlen(words[2])), words[2]);
   checked(daemon(0, 0), "daemon"); /* the command ends when the line works */
+
+  /* A network does not wait for a CPU. Where the priority is refused, packets are late on a busy machine. */
+  sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){.sched_priority = 1});
+  prctl(PR_SET_TIMERSLACK, 1);
 
   for (size_t sent = 0, taken = 0;;) {
     while (taken - sent < SLOTS) {

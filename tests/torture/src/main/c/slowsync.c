@@ -10,6 +10,7 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -47,6 +48,8 @@ static void *continue_later(void *id) {
 static void supervise(pid_t command) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   prctl(PR_SET_TIMERSLACK, 1);
+  /* A disk does not wait for a CPU. Where the priority is refused, syncs are late on a busy machine. */
+  sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){.sched_priority = 1});
   while (getppid() == command) {
     struct seccomp_notif call = {0};
     pthread_t thread;
