@@ -33,8 +33,8 @@ public interface Schedule {
 
     /**
      * Makes calls at random times, as many independent users do: a Poisson process. It serves one run. A client that is
-     * free takes the next time, so a call is sent late only if it has as many calls before it in flight as there are
-     * clients.
+     * free takes the next time, so calls are sent on time unless a response takes as long as one arrival for each
+     * client.
      */
     static Schedule random(double callsPerSecond, RandomGenerator random) {
         double[] last = {0};

@@ -111,7 +111,9 @@ public final class KvConnection extends HttpConnection {
 
     private static void renewed(FullHttpResponse response, ResponseListener listener) throws IOException {
         switch (response.status().code()) {
-            case 200 -> listener.renewed(HexFormat.fromHexDigitsToLong(json(response).path("id").asText()));
+            case 200 ->
+                listener.renewed(
+                        HexFormat.fromHexDigitsToLong(json(response).path("id").asText()));
             case 404 -> listener.renewed(0);
             default -> listener.failed(errorCode(response));
         }

@@ -58,7 +58,11 @@ public final class PairCommand extends Benchmark {
     @Option(names = "--apis", paramLabel = "API", split = ",", description = "Trivet's APIs; etcd always gets gRPC")
     private List<Line.Api> apis = List.of(Line.Api.values());
 
-    @Option(names = "--to", paramLabel = "ROLE", split = ",", description = "who gets the calls: ${COMPLETION-CANDIDATES}")
+    @Option(
+            names = "--to",
+            paramLabel = "ROLE",
+            split = ",",
+            description = "who gets the calls: ${COMPLETION-CANDIDATES}")
     private List<Line.Role> roles = List.of(Line.Role.ALL);
 
     @Option(
@@ -168,7 +172,10 @@ public final class PairCommand extends Benchmark {
     List<Line> lines() {
         List<Traffic> traffics = new ArrayList<>();
         // Many clients first: they get the code compiled sooner.
-        clients.stream().sorted(Comparator.reverseOrder()).map(Traffic.ClosedLoop::new).forEach(traffics::add);
+        clients.stream()
+                .sorted(Comparator.reverseOrder())
+                .map(Traffic.ClosedLoop::new)
+                .forEach(traffics::add);
         rates.forEach(rate -> traffics.add(new Traffic.OpenLoop(rate, Duration.ofMillis(turnMillis), turns)));
         return lines(workloads, roles, traffics);
     }

@@ -9,6 +9,9 @@ sealed interface Traffic {
     /** A line's warm-up is this many times shorter than its measurement. */
     int WARM_UP_DIVISOR = 5;
 
+    /** No line has more calls in flight. */
+    int MAX_CLIENTS = 1_024;
+
     /** The turns that each cluster gets. */
     record Turns(int count, int operationsEach) {
         int operations() {
@@ -61,7 +64,6 @@ sealed interface Traffic {
      */
     record OpenLoop(int perSecond, Duration turn, int turns) implements Traffic {
         private static final int MIN_CLIENTS = 32;
-        private static final int MAX_CLIENTS = 1_024;
 
         /** Enough for the calls of a second. In a longer stall, calls wait in the generator, and that time counts. */
         @Override

@@ -63,7 +63,8 @@ final class Trial implements AutoCloseable {
 
         boolean overGrpc = line.api() == Line.Api.GRPC || target instanceof EtcdCluster;
         Connector api = overGrpc ? grpc(target.channels(), line.workload()) : target.connector(true);
-        Connector byRole = (same, client) -> api.connect(same, leader + line.to().member(client));
+        Connector byRole =
+                (same, client) -> api.connect(same, leader + line.to().member(client));
         int watched = line.workload() == Workload.EVENT_LEADER ? leader : leader + 1;
         events = line.workload().isWatched() ? EventDelays.watch(loop, target, overGrpc, watched, 1, ledger) : null;
         int connections = Math.max(line.traffic().clients(), target.endpoints().size());
@@ -84,7 +85,9 @@ final class Trial implements AutoCloseable {
         try {
             Work calls = work.limit(operations);
             generator.turn(
-                    events == null ? calls : events.timing(calls, Integer.MAX_VALUE), line.traffic().schedule(line.workload(), arrivals), line.traffic().clients());
+                    events == null ? calls : events.timing(calls, Integer.MAX_VALUE),
+                    line.traffic().schedule(line.workload(), arrivals),
+                    line.traffic().clients());
             if (events != null) {
                 events.awaitEvents();
             }

@@ -65,11 +65,14 @@ enum Workload {
         return this != CREATE_6K;
     }
 
-    /** Lines share their keys, unless they create them. */
+    /** Lines of a workload share their keys, unless they create them. */
     Keyspace keyspace(Line line) {
         int keys = Math.max(Work.PAGE, KEYS * line.percent() / 100);
         return switch (this) {
-            case SET, GET, GET_BESIDE_SET, TXN, UPDATE, RENEWAL, LIST, EVENT_LEADER, EVENT_FOLLOWER -> new Keyspace(keys, SMALL_BYTES);
+            case SET, GET, GET_BESIDE_SET, TXN, RENEWAL, LIST, EVENT_LEADER, EVENT_FOLLOWER ->
+                new Keyspace(keys, SMALL_BYTES);
+            // An update that overtook another of its key would conflict, and not be timed.
+            case UPDATE -> new Keyspace("updated-", 2 * Traffic.MAX_CLIENTS, SMALL_BYTES);
             case GET_6K, SET_6K -> new Keyspace("large-", keys, LARGE_BYTES);
             case CREATE_6K ->
                 new Keyspace(
@@ -85,7 +88,7 @@ enum Workload {
             case GET, GET_6K -> Work.random(Mix.GET, keys, seed);
             case GET_BESIDE_SET -> GET.work(keys, seed).alternatingWith(SET.work(keys, seed + 1));
             case TXN -> Work.random(Mix.TXN, keys, seed);
-            case UPDATE -> Work.inOrder(Kind.CAS, 0, keys); // random keys would conflict
+            case UPDATE -> Work.inOrder(Kind.CAS, 0, keys);
             case RENEWAL -> Leases.renewals();
             case LIST -> Work.random(Mix.LIST, keys, seed);
             case CREATE_6K -> Work.fill(keys, CREATED_AT_ONCE);

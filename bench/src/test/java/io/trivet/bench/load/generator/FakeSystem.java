@@ -109,6 +109,12 @@ final class FakeSystem implements Connector {
             answer(() -> listener.written(made), listener);
         }
 
+        /** Only lease 1 exists. */
+        @Override
+        public void renew(long lease, ResponseListener listener) {
+            answer(() -> listener.renewed(lease == 1 ? lease : 0), listener);
+        }
+
         private static String name(byte[] key) {
             return new String(key, StandardCharsets.US_ASCII);
         }

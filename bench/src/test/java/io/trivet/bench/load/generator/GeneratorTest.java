@@ -93,6 +93,13 @@ class GeneratorTest {
         assertTrue(ledger.violations().get(0).endsWith("bytes that were never written to it"));
     }
 
+    @Test
+    void when_aLeaseIsLost_then_itIsFound() {
+        Work renewals = Work.inOrder(Kind.RENEW, 1, keyspace.keys()).limit(2);
+        run(new FakeSystem(UnaryOperator.identity()), 1, renewals, Schedule.closedLoop(), MINUTE);
+        assertEquals(List.of("lease 2 is missing"), ledger.violations());
+    }
+
     private static long number(byte[] value) {
         return ((value[0] & 0xffL) << 24) | ((value[1] & 0xff) << 16) | ((value[2] & 0xff) << 8) | (value[3] & 0xff);
     }

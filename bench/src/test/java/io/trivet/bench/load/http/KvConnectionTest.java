@@ -159,6 +159,14 @@ class KvConnectionTest {
         return tell(open -> open.get(KEY, new Listener()));
     }
 
+    @Test
+    void when_aLeaseIsRenewed_then_itsIdIsHexadecimal() throws InterruptedException {
+        serve("HTTP/1.1 200 OK|Content-Length: 11||{\"id\":\"1f\"}", "HTTP/1.1 404 Not Found|Content-Length: 0||");
+        assertEquals("renewed 31", tell(open -> open.renew(31, new Listener())));
+        assertEquals("POST /v1/leases/1f/keepalive HTTP/1.1|Host: H|Content-Length: 0||", asked.poll());
+        assertEquals("renewed 0", tell(open -> open.renew(31, new Listener())));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',

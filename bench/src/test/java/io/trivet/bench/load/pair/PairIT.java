@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.bench.cluster.EtcdCluster;
+import io.trivet.bench.load.generator.Kind;
+import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.cluster.Tool;
@@ -30,6 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PairIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final int SYNC_MILLIS = 30;
+    private static final int ROUND_TRIP_MILLIS = 100;
+    private static final int TRIVET = 0;
+    private static final int ETCD = 1;
 
     @Test
     void when_aBuildIsComparedWithEtcd_then_eachLineHasAllFigures_andWritesOfBothWaitForTheSlowSync(@TempDir Path other)
@@ -63,12 +68,15 @@ class PairIT {
             assertEquals(2, lastRound.size(), line::toString);
             for (JsonNode build : lastRound) {
                 for (Figure figure : Figure.JUDGED) {
-                    boolean applies = figure != Figure.EVENT_LAG_MILLIS || line.workload().isWatched();
+                    boolean applies =
+                            figure != Figure.EVENT_LAG_MILLIS || line.workload().isWatched();
                     assertEquals(applies, build.path(figure.key()).asDouble() > 0, line + ": " + build);
                 }
-                assertTrue(
-                        !line.workload().writes() || build.path("median_millis").asDouble() >= SYNC_MILLIS,
-                        line + ": " + build);
+                // etcd renews in memory.
+                boolean timesSyncs = line.workload().writes()
+                        && line.workload().times(Kind.SET)
+                        && line.workload() != Workload.RENEWAL;
+                assertTrue(!timesSyncs || build.path("median_millis").asDouble() >= SYNC_MILLIS, line + ": " + build);
                 // Reading etcd's counter allocates about as much as a lone operation, and not always the same.
                 assertTrue(
                         line.workload() != Workload.CREATE_6K
@@ -79,8 +87,39 @@ class PairIT {
         }
     }
 
+    @Test
+    void when_membersAreFarApart_then_callsToEachRoleTakeTheirRoundTrips(@TempDir Path report) throws IOException {
+        assumeTrue(EtcdCluster.installed(), "there is no etcd");
+        assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
+        String options = "pair --with etcd --rounds 1 --scale 1 --settle 0 --workloads update,renewal"
+                + " --to leader,follower --rates 50 --turn 300 --turns 1 --round-trip " + ROUND_TRIP_MILLIS;
+        List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));
+        arguments.addAll(List.of("--report", report.toString()));
+        Tool.project(TIMEOUT, "bin/bench", arguments.toArray(String[]::new)).checked();
+
+        JsonNode lines = new ObjectMapper()
+                .readTree(report.resolve("result.json").toFile())
+                .path("lines");
+        for (Line.Api api : Line.Api.values()) {
+            for (int build : List.of(TRIVET, ETCD)) {
+                assertTrue(roundTrips(lines, "update, " + api + ", leader", build) >= 1, lines::toString);
+                assertTrue(roundTrips(lines, "update, " + api + ", follower", build) >= 2, lines::toString);
+            }
+            assertTrue(roundTrips(lines, "renewal, " + api + ", leader", TRIVET) >= 1, lines::toString);
+        }
+        assertTrue(
+                roundTrips(lines, "renewal, grpc, leader", ETCD) < roundTrips(lines, "renewal, grpc, follower", ETCD),
+                () -> "etcd's leader renews from memory: " + lines);
+    }
+
+    /** Returns a line's median latency, in round trips. */
+    private static double roundTrips(JsonNode lines, String line, int build) {
+        JsonNode figures = lines.required(line + ", 50 a second").path(0).path(build);
+        return figures.required("median_millis").asDouble() / ROUND_TRIP_MILLIS;
+    }
+
     @ParameterizedTest
-    @CsvSource({"pair, needs --with", "pair --with docs, docs has no bin/trivet", "pair --with . --rounds 1, from 2 to"
+    @CsvSource({"pair, needs --with", "pair --with docs, docs has no bin/trivet", "pair --with . --rounds 0, from 1 to"
     })
     void when_theOptionsAreWrong_then_theCauseIsNamed(String arguments, String cause) {
         Tool pair = Tool.project(TIMEOUT, "bin/bench", arguments.split(" ", -1));

@@ -70,6 +70,25 @@ class ResultsTest {
         assertTrue(report.contains("UNCLEAR set, http, 1 client: CPU time"), report);
     }
 
+    @Test
+    void when_thereIsOneRound_then_theBuildsStandSideBySide_andASecondAddsErrorsOfWhatWasMeasured() {
+        Results results = new Results(List.of("ours", "theirs"));
+        Line line = new Line(Workload.SET, Line.Api.GRPC, Line.Role.LEADER, new Traffic.ClosedLoop(1), 100);
+        Map<Figure, Double> ours = figures(1, 0);
+        Map<Figure, Double> theirs = figures(2, 0);
+        List.of(ours, theirs).forEach(figures -> figures.remove(Figure.ALLOCATED_KB));
+        ours.putAll(Map.of(Figure.MEDIAN_MILLIS, 3.0, Figure.P99_MILLIS, 4.0));
+
+        results.add(line, List.of(ours, theirs));
+        assertTrue(
+                results.text().replaceAll(" +", " ").endsWith("set, grpc, leader, 1 client 3.00 4.00 1 2.00 2.00 2\n"),
+                results::text);
+
+        results.add(line, List.of(ours, theirs));
+        assertTrue(results.text().contains("WORSE   set, grpc, leader, 1 client: median +50.0 %"), results::text);
+        assertFalse(results.text().contains("allocated"), results::text);
+    }
+
     /** The first line's CPU time is so many times the other build's. */
     private String report(double factor, double noise) {
         Results results = new Results(List.of("ours", "theirs"));
@@ -79,7 +98,8 @@ class ResultsTest {
                 Map<Figure, Double> ours = figures(machine, noise);
                 ours.merge(Figure.CPU_MICROS, clients == 1 ? factor : 1, (a, b) -> a * b);
                 results.add(
-                        new Line(Workload.SET, Line.Api.HTTP, Line.Role.ALL, new Traffic.ClosedLoop(clients), 100), List.of(ours, figures(machine, noise)));
+                        new Line(Workload.SET, Line.Api.HTTP, Line.Role.ALL, new Traffic.ClosedLoop(clients), 100),
+                        List.of(ours, figures(machine, noise)));
             }
         }
         return results.text();
