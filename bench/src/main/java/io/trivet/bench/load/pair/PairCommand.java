@@ -1,5 +1,6 @@
 package io.trivet.bench.load.pair;
 
+import java.util.concurrent.locks.LockSupport;
 import io.trivet.bench.load.driver.Benchmark;
 import io.trivet.bench.load.driver.Driver;
 import io.trivet.bench.load.measure.WarmUp;
@@ -37,6 +38,9 @@ import picocli.CommandLine.Option;
             "  event-leader    a set, timed until a watcher on the leader has its event; event-follower likewise"
         })
 public final class PairCommand extends Benchmark {
+    /** How long a node of Trivet goes by the round trip that it measured before the delay began. */
+    private static final Duration ROUTE_MEMORY = Duration.ofSeconds(30);
+
     private static final int MANY_CLIENTS = 32;
 
     @Option(
@@ -84,6 +88,12 @@ public final class PairCommand extends Benchmark {
 
     @Option(names = "--turns", paramLabel = "1..1000", description = "how many turns each cluster gets at a rate")
     private int turns = 2;
+
+    @Option(
+            names = "--repeat",
+            paramLabel = "1..1000",
+            description = "multiplies the calls of each of several clients in a turn, and so those of its line")
+    private int repeat = 1;
 
     @Option(names = "--nodes", paramLabel = "3..7", description = "how many voters each cluster has")
     private int nodes = 3;
@@ -145,6 +155,7 @@ public final class PairCommand extends Benchmark {
                 round.warmUp(new WarmUp(settle, out), warmUpLines());
                 if (machines.areApart()) {
                     round.delay(machines.roundTrip());
+                    LockSupport.parkNanos(Math.min(settle.toNanos(), ROUTE_MEMORY.toNanos()));
                 }
                 for (Line line : lines()) {
                     results.add(
@@ -174,7 +185,7 @@ public final class PairCommand extends Benchmark {
         // Many clients first: they get the code compiled sooner.
         clients.stream()
                 .sorted(Comparator.reverseOrder())
-                .map(Traffic.ClosedLoop::new)
+                .map(count -> new Traffic.ClosedLoop(count, repeat))
                 .forEach(traffics::add);
         rates.forEach(rate -> traffics.add(new Traffic.OpenLoop(rate, Duration.ofMillis(turnMillis), turns)));
         return lines(workloads, roles, traffics);
@@ -188,7 +199,7 @@ public final class PairCommand extends Benchmark {
         return lines(
                 Stream.concat(Stream.of(Workload.SET), cold.stream()).toList(),
                 List.of(Line.Role.ALL),
-                List.of(new Traffic.ClosedLoop(MANY_CLIENTS)));
+                List.of(new Traffic.ClosedLoop(MANY_CLIENTS, 1)));
     }
 
     private List<Line> lines(List<Workload> chosen, List<Line.Role> to, List<Traffic> traffics) {

@@ -30,8 +30,12 @@ sealed interface Traffic {
 
     Turns warmUp(Turns measured);
 
-    /** Clients that each send a call when their last has returned. */
-    record ClosedLoop(int clients) implements Traffic {
+    /**
+     * Clients that each send a call when their last has returned.
+     *
+     * @param repeat lengthens the turns of several clients, so that they reach a steady state
+     */
+    record ClosedLoop(int clients, int repeat) implements Traffic {
         /** Writes overlap at this rate. At full speed, the wait for a CPU would hide the delay of their events. */
         private static final int WATCHED_SETS_PER_SECOND = 500;
 
@@ -43,7 +47,7 @@ sealed interface Traffic {
         @Override
         public Turns measured(Workload workload, int percent) {
             int each = clients == 1 ? 1 : clients * workload.operationsPerClient();
-            return new Turns(Math.max(1, workload.operations(clients) * percent / 100 / each), each);
+            return new Turns(Math.max(1, workload.operations(clients) * percent / 100 / each), clients == 1 ? 1 : each * repeat);
         }
 
         @Override

@@ -73,7 +73,7 @@ class ResultsTest {
     @Test
     void when_thereIsOneRound_then_theBuildsStandSideBySide_andASecondAddsErrorsOfWhatWasMeasured() {
         Results results = new Results(List.of("ours", "theirs"));
-        Line line = new Line(Workload.SET, Line.Api.GRPC, Line.Role.LEADER, new Traffic.ClosedLoop(1), 100);
+        Line line = new Line(Workload.SET, Line.Api.GRPC, Line.Role.LEADER, new Traffic.ClosedLoop(1, 1), 100);
         Map<Figure, Double> ours = figures(1, 0);
         Map<Figure, Double> theirs = figures(2, 0);
         List.of(ours, theirs).forEach(figures -> figures.remove(Figure.ALLOCATED_KB));
@@ -98,7 +98,7 @@ class ResultsTest {
                 Map<Figure, Double> ours = figures(machine, noise);
                 ours.merge(Figure.CPU_MICROS, clients == 1 ? factor : 1, (a, b) -> a * b);
                 results.add(
-                        new Line(Workload.SET, Line.Api.HTTP, Line.Role.ALL, new Traffic.ClosedLoop(clients), 100),
+                        new Line(Workload.SET, Line.Api.HTTP, Line.Role.ALL, new Traffic.ClosedLoop(clients, 1), 100),
                         List.of(ours, figures(machine, noise)));
             }
         }
