@@ -1,5 +1,6 @@
 package io.trivet.torture;
 
+import io.trivet.torture.cluster.Distance;
 import io.trivet.torture.cluster.ProjectRoot;
 import io.trivet.torture.fault.FaultPlan;
 import io.trivet.torture.fault.choice.FaultChoice;
@@ -38,6 +39,9 @@ public final class Torture implements ToolCommand {
     private static final String NO_FAULTS = "none";
     private static final int VOTERS = 3;
 
+    /** Selects the random generator for the distance, as a client's number does for its steps. */
+    private static final int DISTANCE = 8002;
+
     @Option(names = "--seconds", paramLabel = "1..86400", description = "how long the load and the faults last")
     Duration length = Duration.ofSeconds(60);
 
@@ -74,7 +78,13 @@ public final class Torture implements ToolCommand {
             names = "--round-trip",
             paramLabel = "0..400",
             description = "milliseconds between any two nodes; the election timeout is at least ten times that")
-    int roundTripMillis;
+    private int roundTripMillis;
+
+    @Option(
+            names = "--distance",
+            description =
+                    "round trips of 1, 20 or 60 ms, between all nodes or to one, and syncs of 1 to 5 ms, by the seed")
+    private boolean drawsDistance;
 
     @Option(names = "--tls", description = "the nodes use TLS, for peers and clients")
     boolean tls;
@@ -162,6 +172,8 @@ public final class Torture implements ToolCommand {
             throw new UsageException("--hold-level needs --upgrade-from, with a release of a lower level");
         } else if (!after.isEmpty() && upgradeFrom != null) {
             throw new UsageException("--after and --upgrade-from exclude each other");
+        } else if (drawsDistance && roundTripMillis > 0) {
+            throw new UsageException("--distance and --round-trip exclude each other");
         } else if (observers >= nodes) {
             throw new UsageException("--observers takes less than --nodes, so that some vote");
         }
@@ -191,6 +203,13 @@ public final class Torture implements ToolCommand {
         return !after.isEmpty();
     }
 
+    /** The steady delays of links and disks. */
+    Distance distance() {
+        return drawsDistance
+                ? Distance.draw(random(DISTANCE), nodes)
+                : Distance.ofRoundTrip(Duration.ofMillis(roundTripMillis));
+    }
+
     /** The random generator for a client's steps. */
     Random random(int client) {
         return new Random(seed * 1_000_003L + client);
@@ -201,7 +220,8 @@ public final class Torture implements ToolCommand {
         return "bin/torture --seconds " + length.toSeconds() + " --seed " + seed + " --nodes " + nodes
                 + (observers > 0 ? " --observers " + observers : "") + " --clients " + clients + " --faults "
                 + (faults.isEmpty() ? NO_FAULTS : String.join(",", faults))
-                + " --at-once " + atOnce + (roundTripMillis > 0 ? " --round-trip " + roundTripMillis : "") + features();
+                + " --at-once " + atOnce + (roundTripMillis > 0 ? " --round-trip " + roundTripMillis : "")
+                + (drawsDistance ? " --distance" : "") + features();
     }
 
     private String features() {

@@ -5,10 +5,12 @@ import io.trivet.torture.LeaderWatch.LeaderSpan;
 import io.trivet.torture.archive.Archiving;
 import io.trivet.torture.cluster.ClusterSpec;
 import io.trivet.torture.cluster.DelayLine;
+import io.trivet.torture.cluster.Distance;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
 import io.trivet.torture.cluster.Operator;
 import io.trivet.torture.cluster.Own;
+import io.trivet.torture.cluster.SlowSync;
 import io.trivet.torture.expiry.ExpiringClient;
 import io.trivet.torture.expiry.ExpiryCheck;
 import io.trivet.torture.fault.Alarms;
@@ -89,6 +91,7 @@ final class TortureRun {
 
     private final Torture options;
     private final Optional<Prelude> prelude;
+    private final Distance distance;
     private final PrintStream out;
     private final History history = new History();
     private final Map<String, List<String>> checks = new LinkedHashMap<>();
@@ -100,6 +103,7 @@ final class TortureRun {
         this.options = options;
         this.out = out;
         this.prelude = options.prelude();
+        this.distance = options.distance();
     }
 
     /**
@@ -116,7 +120,7 @@ final class TortureRun {
         out.println(plan);
         TortureResult result;
         try (LocalCluster cluster = LocalCluster.layOut(options.report(), faults.prepare(spec()))) {
-            delayLinks(cluster);
+            delay(cluster);
             prelude.ifPresent(first -> first.prepare(cluster));
             prioritize(cluster);
             cluster.startAll();
@@ -150,13 +154,22 @@ final class TortureRun {
         return options.holdLevel ? named.atAHeldLevel() : named;
     }
 
-    private void delayLinks(LocalCluster cluster) {
-        if (options.roundTripMillis > 0) {
+    private void delay(LocalCluster cluster) {
+        if (isDistant()) {
             DelayLine.missing().ifPresent(reason -> {
-                throw new IllegalStateException("--round-trip is not possible: " + reason);
+                throw new IllegalStateException("links cannot be delayed: " + reason);
             });
-            cluster.links().orElseThrow().delayAll(Duration.ofMillis(options.roundTripMillis));
+            cluster.links().orElseThrow().delayBy(distance);
+            cluster.nodes().forEach(node -> node.wrap(SlowSync.wrapper(distance.sync())));
+            String delays =
+                    distance.describe(index -> cluster.nodes().get(index).id());
+            out.println(delays);
+            notes.add(delays);
         }
+    }
+
+    private boolean isDistant() {
+        return !distance.equals(Distance.NONE);
     }
 
     /** Gives each node a random leader priority. There are few values, so that some nodes are equal. */
@@ -203,8 +216,8 @@ final class TortureRun {
         } else if (options.observers > 0) {
             spec = spec.withOwn(Own.NETWORK);
         }
-        if (options.roundTripMillis > 0) {
-            int electionMillis = Math.max(1000, 10 * options.roundTripMillis);
+        if (isDistant()) {
+            long electionMillis = Math.max(1000, 10 * distance.roundTrip().toMillis());
             spec = spec.withOwn(Own.NETWORK).with("raft.election_timeout", electionMillis + "ms");
         }
         String more = System.getenv("TRIVET_JAVA_OPTS");
@@ -297,7 +310,7 @@ final class TortureRun {
         }
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
-        if (options.roundTripMillis > 0) { // the clients' last steps and the final checks take many round trips
+        if (isDistant()) { // the clients' last steps and the final checks take many round trips
             cluster.links().orElseThrow().endDelays();
         }
         Aftermath aftermath = new Aftermath(cluster, history, options.clients);

@@ -8,7 +8,9 @@ import io.trivet.torture.options.CommandLines;
 import io.trivet.torture.options.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +41,19 @@ class TortureOptionsTest {
                 "bin/torture --seconds 5 --seed 9 --nodes 5 --observers 2 --clients 2 --faults pause --at-once 1 --round-trip 200 --tls --tokens --etcd --archive",
                 options.command());
         assertEquals(List.of(), parse("--faults none --report /r").faults);
+    }
+
+    @Test
+    void when_theSeedDrawsTheDistance_then_theCommandRepeatsIt_andOtherSeedsDiffer() {
+        Set<Duration> roundTrips = new HashSet<>();
+        for (int seed = 1; seed <= 20; seed++) {
+            Torture options = parse("--distance --seed " + seed);
+            assertEquals(
+                    options.distance(),
+                    parse(options.command().replace("bin/torture ", "")).distance());
+            roundTrips.add(options.distance().roundTrip());
+        }
+        assertEquals(Set.of(Duration.ofMillis(1), Duration.ofMillis(20), Duration.ofMillis(60)), roundTrips);
     }
 
     @ParameterizedTest
@@ -85,6 +100,7 @@ class TortureOptionsTest {
                 "--after flood|--after takes restore, takeover, not flood",
                 "--hold-level|--hold-level needs --upgrade-from, with a release of a lower level",
                 "--after restore --upgrade-from old|--after and --upgrade-from exclude each other",
+                "--distance --round-trip 20|--distance and --round-trip exclude each other",
                 "now|there is no option now"
             })
     void when_lineIsWrong_then_oneSentenceSaysWhy(String line, String sentence) {

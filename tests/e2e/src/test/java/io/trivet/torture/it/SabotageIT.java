@@ -3,6 +3,7 @@ package io.trivet.torture.it;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.fault.choice.FaultChoice;
 import io.trivet.torture.workload.Seed;
@@ -76,11 +77,12 @@ class SabotageIT {
         assertFound(sabotage, 1, 5, "extracts", "none", "--archive", "--nodes", "1");
     }
 
-    /** It shows only if a node stops during a round. One that is starved stops ten times a second. */
+    /** It shows only if a client writes, and then reads, before a follower learns of the commit. So the links must be slow. */
     @Test
     @Tag("release:torture")
     void when_aReadUsesAnEarlierRound_then_tortureFindsAViolation() {
-        assertFound("read-joins-round", 1, 15, "linearizable", "starve");
+        assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
+        assertFound("read-joins-round", 1, 8, "linearizable", "none", "--round-trip", "200", "--clients", "16");
     }
 
     /** It shows only if the leader pauses for more than 0.5 s and less than an election takes: three times by this seed. */

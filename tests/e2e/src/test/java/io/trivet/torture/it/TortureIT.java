@@ -119,6 +119,22 @@ class TortureIT {
                 "--etcd");
     }
 
+    /** Each node has several clients, so that entries, forwarded writes and read rounds overlap. */
+    @Test
+    @Tag("release:torture")
+    void when_nodesAreDistantAndDisksSlow_then_everyCheckHolds() throws Exception {
+        assumeTrue(DelayLine.missing().isEmpty(), () -> DelayLine.missing().orElseThrow());
+        torture(
+                Seed.ofCommit("TortureIT"),
+                "--distance",
+                "--clients",
+                "24",
+                "--seconds",
+                "40",
+                "--faults",
+                "kill,pause,transfer,partition,one-way,power-loss");
+    }
+
     /** With four nodes, a member comes and goes beside one voter, or beside three of which one is down. */
     @Test
     @Tag("release:torture")

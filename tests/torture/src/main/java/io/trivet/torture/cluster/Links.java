@@ -89,12 +89,23 @@ public final class Links {
         other.forEach(node -> DelayLine.install(namespaces, nodes.indexOf(node), hosts(site), roundTrip.dividedBy(2)));
     }
 
+    /** As {@link #delay}, for the nodes that a distance separates. */
+    public void delayBy(Distance distance) {
+        if (distance.farNode().isEmpty()) {
+            delayAll(distance.roundTrip());
+        } else {
+            List<NodeProcess> near = new ArrayList<>(nodes);
+            NodeProcess far = near.remove(distance.farNode().getAsInt());
+            delay(List.of(far), near, distance.roundTrip());
+        }
+    }
+
     /** As {@link #delay}, with each node in a site of its own. */
     public void delayAll(Duration roundTrip) {
         namespaces.delayAll(roundTrip);
     }
 
-    /** Undoes {@link #delayAll}. */
+    /** Undoes {@link #delayAll} or {@link #delayBy}. */
     public void endDelays() {
         nodes.forEach(node -> DelayLine.remove(namespaces, nodes.indexOf(node)));
     }
