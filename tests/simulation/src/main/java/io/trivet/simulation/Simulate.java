@@ -1,6 +1,7 @@
 package io.trivet.simulation;
 
 import io.trivet.simulation.engine.Trace;
+import io.trivet.simulation.run.Layout;
 import io.trivet.simulation.run.Simulation;
 import io.trivet.simulation.run.Step;
 import io.trivet.simulation.scenario.Scenarios;
@@ -102,6 +103,7 @@ public final class Simulate implements ToolCommand {
             List<String> violations = simulation.run(from + i, simulation.steps(from + i), Trace.NONE);
             if (!violations.isEmpty()) {
                 out.println("run " + (i + 1) + " fails; --seed " + (from + i) + " plays it again");
+                out.println(Layout.of(from + i));
                 violations.forEach(out::println);
                 return VIOLATION;
             }
@@ -115,6 +117,7 @@ public final class Simulate implements ToolCommand {
 
     private static int replay(PrintStream out, Simulation simulation, long seed, @Nullable Path trace)
             throws IOException {
+        out.println(Layout.of(seed));
         List<Step> steps = simulation.steps(seed);
         List<String> violations = simulation.run(seed, steps, Trace.NONE);
         if (!violations.isEmpty()) {

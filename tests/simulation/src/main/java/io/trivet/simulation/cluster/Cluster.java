@@ -10,6 +10,7 @@ import io.trivet.simulation.raft.SimulatedLog;
 import io.trivet.simulation.raft.Snapshot;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Level;
+import io.trivet.torture.cluster.Distance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -50,9 +51,9 @@ public final class Cluster {
     private int level = Level.NEWEST;
 
     /** Starts all nodes, with empty stores, and with or without {@code cluster.rejoin}. */
-    public Cluster(EventLoop loop, Stores stores, int size, boolean rejoins) {
+    public Cluster(EventLoop loop, Stores stores, int size, Distance distance, boolean rejoins) {
         this.loop = loop;
-        this.network = new Network(loop);
+        this.network = new Network(loop, distance);
         this.stores = stores;
         this.shifts = new long[size];
         for (int id = 0; id < size; id++) {
@@ -76,6 +77,10 @@ public final class Cluster {
 
     public int size() {
         return members.size();
+    }
+
+    public Distance distance() {
+        return network.distance();
     }
 
     /** The node that runs as this member. */

@@ -1,5 +1,6 @@
 package io.trivet.simulation.engine;
 
+import io.trivet.torture.cluster.Distance;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,15 +17,21 @@ public final class Network {
     private record Link(int from, int to) {}
 
     private final EventLoop loop;
+    private final Distance distance;
     private final Random random;
     private final Set<Link> cut = new HashSet<>();
     private final Set<Link> blocked = new HashSet<>();
     private final Map<Integer, Integer> wrongNames = new HashMap<>();
     private int lostPercent;
 
-    public Network(EventLoop loop) {
+    public Network(EventLoop loop, Distance distance) {
         this.loop = loop;
+        this.distance = distance;
         this.random = loop.random("network");
+    }
+
+    public Distance distance() {
+        return distance;
     }
 
     /**
@@ -72,7 +79,8 @@ public final class Network {
             return;
         }
         int maxNanos = random.nextInt(MESSAGES_PER_SLOW_ONE) == 0 ? SLOW_NANOS : QUICK_NANOS;
-        loop.after(random.nextInt(maxNanos), () -> {
+        long steadyNanos = distance.separates(from, to) ? distance.roundTrip().toNanos() / 2 : 0;
+        loop.after(steadyNanos + random.nextInt(maxNanos), () -> {
             if (!cut.contains(new Link(from, to))) {
                 arrived.run();
             }

@@ -68,7 +68,8 @@ public final class RaftMember {
         this.id = id;
         this.random = loop.random("raft " + id);
         this.applier = new Applier(this, random, members.isEmpty() ? null : members.get(0).applier);
-        this.replication = new Replication(this, members, size, applier, loop);
+        this.replication = new Replication(
+                this, members, size, applier, loop, network.distance().sync());
     }
 
     /**

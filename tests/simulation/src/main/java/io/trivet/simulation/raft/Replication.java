@@ -6,10 +6,12 @@ import io.trivet.server.raft.read.Confirmations;
 import io.trivet.simulation.engine.EventLoop;
 import io.trivet.simulation.engine.SimulatedScheduler;
 import io.trivet.simulation.engine.SimulatedThread;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +28,17 @@ final class Replication {
     private final long[] matched;
     private final long[] next;
     private final long[] respondedAt;
-    private final boolean[] isInFlight;
+    private final Duration syncTime;
+
+    /** The last entry that was sent to each member. As in JRaft, later ones follow without waiting for its response. */
+    private final long[] sent;
+
     private @Nullable SimulatedThread disk;
     private @Nullable Address catchingUp;
     private long committed;
 
-    Replication(RaftMember self, List<RaftMember> members, int size, Applier applier, EventLoop loop) {
+    Replication(
+            RaftMember self, List<RaftMember> members, int size, Applier applier, EventLoop loop, Duration syncTime) {
         this.self = self;
         this.members = members;
         this.applier = applier;
@@ -39,7 +46,8 @@ final class Replication {
         this.matched = new long[size];
         this.next = new long[size];
         this.respondedAt = new long[size];
-        this.isInFlight = new boolean[size];
+        this.sent = new long[size];
+        this.syncTime = syncTime;
     }
 
     void start(SimulatedScheduler process) {
@@ -67,7 +75,6 @@ final class Replication {
 
     /** Sends heartbeats, or steps down without a quorum. */
     void keepLeading() {
-        Arrays.fill(isInFlight, false);
         long since = loop.now() - 2 * RaftMember.ELECTION_TIMEOUT.toNanos();
         if (self.isQuorum(member -> member == self || respondedAt[member.id()] >= since)) {
             replicate();
@@ -126,36 +133,39 @@ final class Replication {
         SimulatedThread thread = disk;
         long asked = self.term();
         if (thread != null) {
-            thread.execute(() -> {
+            Runnable synced = () -> {
                 log().sync();
                 applier.applySoon();
                 if (self.term() == asked) {
                     done.run();
                 }
-            });
+            };
+            thread.schedule(synced, syncTime.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     private void replicate() {
         for (RaftMember other : members) {
-            if (other.id() != self.id() && !isInFlight[other.id()] && isReplicatedTo(other)) {
-                isInFlight[other.id()] = true;
+            if (other.id() != self.id() && isReplicatedTo(other)) {
                 replicate(other);
             }
         }
     }
 
+    /** Repeats the entries that are not acknowledged yet, as messages may overtake each other. */
     private void replicate(RaftMember to) {
         long asked = self.term();
         long known = committed;
         Snapshot snapshot = log().snapshot();
         if (snapshot != null && next[to.id()] <= log().base()) {
+            sent[to.id()] = snapshot.index();
             self.ask(to, () -> to.replication().install(self, asked, snapshot));
             return;
         }
         long before = next[to.id()] - 1;
         long beforeTerm = log().termAt(before);
         List<RaftEntry> entries = log().range(before + 1, Math.min(log().last(), before + MAX_ENTRIES));
+        sent[to.id()] = before + entries.size();
         self.ask(to, () -> to.replication().take(self, asked, before, beforeTerm, entries, known));
     }
 
@@ -199,16 +209,15 @@ final class Replication {
             return;
         }
         respondedAt[by.id()] = loop.now();
-        isInFlight[by.id()] = false;
         if (hasTaken) {
             matched[by.id()] = Math.max(matched[by.id()], last);
             next[by.id()] = matched[by.id()] + 1;
             commit();
         } else {
             next[by.id()] = Math.max(matched[by.id()], last) + 1;
+            sent[by.id()] = next[by.id()] - 1;
         }
-        if (self.isLeader() && next[by.id()] <= log().last()) {
-            isInFlight[by.id()] = true;
+        if (self.isLeader() && sent[by.id()] < log().last()) {
             replicate(by);
         }
     }

@@ -61,7 +61,7 @@ public final class Simulation implements AutoCloseable {
 
     /** The steps of a seed. */
     public List<Step> steps(long seed) {
-        return Step.of(seed, parts.stream().map(Part::weight).toList());
+        return Step.of(seed, parts.stream().map(Part::weight).toList(), Layout.of(seed));
     }
 
     /**
@@ -72,7 +72,9 @@ public final class Simulation implements AutoCloseable {
      */
     public List<String> run(long seed, List<Step> steps, Trace trace) {
         EventLoop loop = new EventLoop(seed, (nanos, who, what) -> trace.line(nanos, who, withoutAddresses(what)));
-        Run run = new Run(loop, new Cluster(loop, stores, new Random(seed).nextInt(4) == 0 ? 5 : 3, changesMembers));
+        Layout layout = Layout.of(seed);
+        loop.trace("cluster", "has " + layout);
+        Run run = new Run(loop, new Cluster(loop, stores, layout.nodes(), layout.distance(), changesMembers));
         try {
             play(run, steps);
         } catch (RuntimeException | Error e) {

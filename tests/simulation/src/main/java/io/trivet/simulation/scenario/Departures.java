@@ -35,7 +35,8 @@ public final class Departures implements Scenario {
         boolean readsOn = random.nextBoolean();
         CompletableFuture<Void> departure = new CompletableFuture<>();
         boolean[] hadLeft = {false};
-        run.loop().after(Duration.ofMillis(random.nextInt(4)).toNanos(), () -> departure.complete(null));
+        int latestMillis = 4 + (int) run.cluster().distance().ofForwardedWrite().toMillis();
+        run.loop().after(Duration.ofMillis(random.nextInt(latestMillis)).toNanos(), () -> departure.complete(null));
         run.call(
                         "lock of " + LOCK,
                         node,
