@@ -6,7 +6,6 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HeadParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,16 +22,10 @@ import org.xnio.conduits.StreamSourceConduit;
 final class HeadSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private static final Logger LOG = LoggerFactory.getLogger(HeadSource.class);
 
-    private static final String PROBLEM = """
+    private static final byte[] OVERLOADED = RawProblems.unavailable("""
             {"type":"urn:trivet:problem:overloaded","title":"The node is overloaded","status":503,"detail":"too many long URLs and headers \
             are arriving at this node","code":"overloaded","outcome":"not_applied"}
-            """;
-
-    private static final byte[] OVERLOADED =
-            ("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/problem+json\r\n"
-                            + "Retry-After: 1\r\nConnection: close\r\nContent-Length: " + PROBLEM.length() + "\r\n\r\n"
-                            + PROBLEM)
-                    .getBytes(StandardCharsets.US_ASCII);
+            """);
 
     private final StreamConnection connection;
     private final HeadMemory head;

@@ -19,13 +19,13 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
             ByteBuffer.wrap("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
                     .getBytes(StandardCharsets.US_ASCII));
 
-    private static final byte[] MALFORMED_RESPONSE = badRequest("""
+    private static final byte[] MALFORMED_RESPONSE = RawProblems.badRequest("""
             {"type":"urn:trivet:problem:malformed_request","title":"The request is malformed","status":400,"detail":"the request is not valid HTTP. \
             In a path or query a % must be followed by two hexadecimal digits, and some characters have to be encoded so. A header has no carriage return. \
             The head has at most 100 headers, and 64 KiB plus six times limits.max_key","code":"malformed_request","outcome":"not_applied"}
             """);
 
-    private static final byte[] BAD_HOST_RESPONSE = badRequest("""
+    private static final byte[] BAD_HOST_RESPONSE = RawProblems.badRequest("""
             {"type":"urn:trivet:problem:malformed_request","title":"The request is malformed","status":400,"detail":"HTTP/1.1 needs one header \
             Host with a valid name or address, and a port from 1 to 65535 if it has one","code":"malformed_request","outcome":"not_applied"}
             """);
@@ -50,13 +50,6 @@ final class MalformedRequests extends AbstractStreamSinkConduit<StreamSinkCondui
     /** Marks the next write as the start of the response to a new request. */
     void expectNext() {
         isRequestDue = true;
-    }
-
-    /** Builds a complete 400 response with a problem, for use where there is no exchange. */
-    static byte[] badRequest(String problem) {
-        return ("HTTP/1.1 400 Bad Request\r\nContent-Type: application/problem+json\r\nConnection: close\r\nContent-Length: "
-                        + problem.length() + "\r\n\r\n" + problem)
-                .getBytes(StandardCharsets.US_ASCII);
     }
 
     /** The replacement for one of Undertow's own responses; null if the response is from a handler. */

@@ -25,7 +25,7 @@ record TlsClient(ClientConnection client, boolean isOptional, Consumer<StreamCon
     /** The supported protocols, by their ALPN names (RFC 7301). */
     static final String[] PROTOCOLS = {"h2", "http/1.1", "http/1.0"};
 
-    private static final byte[] REFUSAL = MalformedRequests.badRequest("""
+    private static final byte[] REFUSAL = RawProblems.badRequest("""
             {"type":"about:blank","title":"TLS is required","status":400,"detail":"this port speaks TLS: write https:// in place of http://","code":"tls_required"}
             """);
 
