@@ -22,9 +22,8 @@ final class PageCounts implements ChangeListener {
     static final int MAX_BYTES = 2 << 20;
 
     private record Rest(KeyRange range, long revision) {
-        int bytes() {
-            byte[] end = range.end();
-            return range.start().length + (end == null ? 0 : end.length);
+        long bytes() {
+            return range.boundBytes();
         }
     }
 
