@@ -137,7 +137,12 @@ final class ServerCommand extends BaseCommand implements Callable<Integer> {
                         summary.source()
                                 + " lists no members, so this node would form a cluster of its own; set node_id and members there");
             }
-            Host host = new Host(fatalExit, systemd, new LogbackLevels(SystemScheduler.INSTANCE), 1, new JvmHeap());
+            Host host = new Host(
+                    fatalExit,
+                    systemd,
+                    new LogbackLevels(SystemScheduler.INSTANCE),
+                    1,
+                    new JvmHeap(SystemScheduler.INSTANCE));
             node.set(Node.start(config, host).awaitStart());
             new CountDownLatch(1).await(); // runs until a signal arrives
             return ExitCode.OK.code();
