@@ -11,6 +11,9 @@ public final class MemoryBudget {
     /** The approximate memory of a comparison or an operation while its transaction is decoded and applied. */
     public static final int TRANSACTION_PART_BYTES = 1 << 10;
 
+    /** The reserve of a pool, quota or queue, which large users cannot fill, is its limit divided by this number. */
+    public static final int RESERVE_DIVISOR = 8;
+
     private static final long MIB = 1 << 20;
 
     /** What an idle node needs, with headroom for the garbage collector. */

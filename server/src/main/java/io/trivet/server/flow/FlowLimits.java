@@ -11,9 +11,6 @@ public final class FlowLimits {
      */
     public static final int SMALL_BYTES = 64 << 10;
 
-    /** The reserve of a pool or quota is its limit divided by this number. */
-    static final int RESERVE_DIVISOR = 8;
-
     /** Responses that cannot be regenerated may fill their pool to this multiple of its limit. */
     static final int OVERDRAFT_FACTOR = 2;
 

@@ -1,5 +1,6 @@
 package io.trivet.server.flow;
 
+import io.trivet.server.config.MemoryBudget;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.NavigableSet;
@@ -71,7 +72,7 @@ public final class Pool {
     }
 
     private long reserveLimit() {
-        return limit() / FlowLimits.RESERVE_DIVISOR;
+        return limit() / MemoryBudget.RESERVE_DIVISOR;
     }
 
     private long commonLimit() {

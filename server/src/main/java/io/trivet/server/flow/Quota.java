@@ -1,5 +1,6 @@
 package io.trivet.server.flow;
 
+import io.trivet.server.config.MemoryBudget;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -51,7 +52,7 @@ public final class Quota {
 
     /** Takes bytes if that leaves the reserve free. */
     public boolean tryTakeSpare(long bytes) {
-        return !isHeapFull.getAsBoolean() && tryTake(bytes, limit() - limit() / FlowLimits.RESERVE_DIVISOR);
+        return !isHeapFull.getAsBoolean() && tryTake(bytes, limit() - limit() / MemoryBudget.RESERVE_DIVISOR);
     }
 
     private boolean tryTake(long bytes, long max) {

@@ -1,5 +1,6 @@
 package io.trivet.server.raft.write;
 
+import io.trivet.server.config.MemoryBudget;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -9,8 +10,6 @@ import java.util.function.Predicate;
  * The queue's lock guards it.
  */
 final class Backlog {
-    private static final int RESERVE_DIVISOR = 8;
-
     /** Roughly how many bytes of large writes may be queued ahead of a small one. */
     private static final long LARGE_BYTES_AHEAD = 1 << 20;
 
@@ -41,7 +40,7 @@ final class Backlog {
     boolean hasRoomFor(PendingWrite write) {
         long headroom = write.hasLocalValues() ? 0 : 4 * SendWindow.BYTES_IN_FLIGHT;
         boolean hasMemory = waiting.bytes() + deferred.bytes() < maxBytes + headroom
-                || (write.isSmall() && waiting.smallBytes() < maxBytes / RESERVE_DIVISOR + headroom);
+                || (write.isSmall() && waiting.smallBytes() < maxBytes / MemoryBudget.RESERVE_DIVISOR + headroom);
         return held == 0 || (held + write.writes.size() <= maxWrites && hasMemory);
     }
 
