@@ -131,6 +131,10 @@ public final class FlowLimits {
         }
     }
 
+    static boolean isSmall(long bodyBytes) {
+        return bodyBytes <= SMALL_BYTES;
+    }
+
     /**
      * Returns the memory that a request with a head of this length needs beyond {@link #REQUEST_BYTES}. That is 0
      * unless its keys or headers are long.

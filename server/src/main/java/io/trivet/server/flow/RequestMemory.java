@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The bytes received so far count in {@link NodeMemory#buffers}, until the request has its reservation.
  *   <li>The reservation is held until both the work and the exchange have completed. A write continues after its client
  *       has left.
- *   <li>A stream or waiter moves on to {@link NodeMemory#lasting}.
+ *   <li>A stream or waiter moves on to a {@link Stay}.
  * </ol>
  *
  * <p>Its response has a reservation of its own, until that is handed to the writer. Thread-safe.
@@ -43,8 +43,8 @@ public final class RequestMemory {
     private Pool.@Nullable Reservation response;
     private volatile @Nullable CompletableFuture<Pool.@Nullable Reservation> wait;
 
-    /** The quota in which a long-lived request counts; otherwise null. */
-    private @Nullable Quota lastingIn;
+    /** Null unless the request is long-lived. */
+    private @Nullable Stay stay;
 
     private boolean isGrowing;
     private boolean isWorking;
@@ -74,7 +74,7 @@ public final class RequestMemory {
         if (more <= 0 || request != null || isExchangeComplete) {
             return true;
         }
-        boolean fits = isSmall(expected) ? memory.buffers.tryTake(more) : memory.buffers.tryTakeSpare(more);
+        boolean fits = FlowLimits.isSmall(expected) ? memory.buffers.tryTake(more) : memory.buffers.tryTakeSpare(more);
         bufferedBytes += fits ? more : 0;
         return fits;
     }
@@ -92,10 +92,6 @@ public final class RequestMemory {
 
     private long bytesWith(long body) {
         return headBytes + copyBytes + FlowLimits.requestBytes(body);
-    }
-
-    private static boolean isSmall(long bodyBytes) {
-        return bodyBytes <= FlowLimits.SMALL_BYTES;
     }
 
     /** Reserves memory for the request with a body of this length, unless it would have to wait. */
@@ -200,64 +196,27 @@ public final class RequestMemory {
         return granted != null;
     }
 
-    /**
-     * Makes the request long-lived, as a stream or waiter. Returns false if the quota for those is exhausted.
-     * Idempotent.
-     */
-    public synchronized boolean tryStay() {
-        return lastingIn != null || (!memory.isHeapFull() && tryStayIn(connection.lasting()));
-    }
-
-    /**
-     * Like {@link #tryStay}, for a stream of renewals, on which locks depend. It is admitted while the heap is full, and
-     * is then no reason to close its connection.
-     */
-    public synchronized boolean tryStayForRenewals() {
-        return lastingIn != null || tryStayIn(memory.lasting());
-    }
-
-    private boolean tryStayIn(Quota quota) {
-        if (!isSmall(bodyBytes) && !memory.lastingBodies.tryTake(lastingBodyBytes())) {
-            return false;
-        } else if (!quota.tryTake(bytesWith(bodyBytes))) {
-            memory.lastingBodies.release(lastingBodyBytes());
-            return false;
+    /** Makes the request long-lived. Returns false if it is not admitted. Idempotent. */
+    public synchronized boolean tryStay(Stay.Reason reason) {
+        if (stay == null) {
+            Stay begun = Stay.tryBegin(reason, connection, bytesWith(bodyBytes), bodyBytes);
+            if (begun == null) {
+                return false;
+            }
+            releaseRequest();
+            releaseResponse();
+            stay = begun;
+            releaseIfOver();
         }
-        becomeLasting(quota);
         return true;
     }
 
     /** Gives up what a long head has reserved for a body, if the response comes first. The body may take long to discard. */
     public synchronized void beforeResponse() {
         Pool.Reservation ofHead = head;
-        if (ofHead != null && !tryStay()) {
+        if (ofHead != null && !tryStay(Stay.Reason.REQUESTED)) {
             ofHead.resize(bytesWith(0));
         }
-    }
-
-    /** Like {@link #tryStay}, for a request that did not ask to stay. Its body must not take the memory of lock waiters. */
-    synchronized boolean tryStepAside() {
-        return isSmall(bodyBytes) && tryStay();
-    }
-
-    /** Makes the request long-lived even above the quota, as another limit has admitted it. */
-    public synchronized void stay() {
-        if (lastingIn == null) {
-            memory.lastingBodies.take(lastingBodyBytes());
-            connection.lasting().take(bytesWith(bodyBytes));
-            becomeLasting(connection.lasting());
-        }
-    }
-
-    private long lastingBodyBytes() {
-        return isSmall(bodyBytes) ? 0 : Math.min(bodyBytes, memory.lastingBodies.limit());
-    }
-
-    private void becomeLasting(Quota quota) {
-        releaseRequest();
-        releaseResponse();
-        lastingIn = quota;
-        releaseIfOver();
     }
 
     /** Reserves memory for the response, in place of an earlier reservation, unless it would have to wait. */
@@ -386,10 +345,9 @@ public final class RequestMemory {
             memory.buffers.release(bufferedBytes);
             bufferedBytes = 0;
         }
-        if (lastingIn != null) {
-            memory.lastingBodies.release(lastingBodyBytes());
-            lastingIn.release(bytesWith(bodyBytes));
-            lastingIn = null;
+        if (stay != null) {
+            stay.end();
+            stay = null;
         }
     }
 

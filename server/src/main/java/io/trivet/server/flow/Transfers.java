@@ -237,7 +237,9 @@ public final class Transfers {
             if (isUpload ? memory.buffers.used() > memory.buffers.limit() / 2 : responses.holdsUpOthers()) {
                 return true;
             }
-            return request != null && request.holdsUpOthers() && (isUpload || !request.tryStepAside());
+            return request != null
+                    && request.holdsUpOthers()
+                    && (isUpload || !request.tryStay(Stay.Reason.STEPS_ASIDE));
         }
 
         private void giveUp(Reason reason) {

@@ -104,7 +104,7 @@ class RequestMemoryTest implements RequestMemory.Client {
         requests.add(poll);
         assertTrue(poll.tryReserve(0));
         assertEquals(128 << 10, memory.requests.used());
-        assertTrue(poll.tryStay());
+        assertTrue(poll.tryStay(Stay.Reason.REQUESTED));
         assertEquals(128 << 10, memory.lasting().used());
     }
 
@@ -124,20 +124,20 @@ class RequestMemoryTest implements RequestMemory.Client {
 
     @Test
     void when_largeBodiesFillAllTheyMay_then_smallRequestsAndStreamsAreServed() {
-        fill(request -> request.tryReserve(MIB) && request.tryStay());
+        fill(request -> request.tryReserve(MIB) && request.tryStay(Stay.Reason.REQUESTED));
         fill(request -> request.tryReserve(MIB));
         fill(request -> request.buffer(FlowLimits.STREAM_WINDOW_BYTES, MIB));
 
         RequestMemory small = request();
         assertTrue(small.buffer(0, 0));
         assertTrue(small.tryReserve(100));
-        assertTrue(small.tryStay());
+        assertTrue(small.tryStay(Stay.Reason.REQUESTED));
         assertTrue(memory.lasting().used() < memory.lasting().limit() / 4);
     }
 
     @Test
     void when_streamsFillTheirQuota_then_requestsThatDoNotStayAreServed() {
-        fill(request -> request.tryReserve(0) && request.tryStay());
+        fill(request -> request.tryReserve(0) && request.tryStay(Stay.Reason.REQUESTED));
 
         assertTrue(request().tryReserve(MIB));
         assertTrue(memory.maxConnections() >= 12_000);
@@ -148,7 +148,8 @@ class RequestMemoryTest implements RequestMemory.Client {
         long usual = memory.responses().limit();
         long watch = FlowLimits.watchBytes(1, 2 * 100); // with a key of 100 bytes
         for (int i = 0; i < 50_000; i++) {
-            assertTrue(request().tryStay() && memory.lasting().tryTakeSpare(watch));
+            assertTrue(
+                    request().tryStay(Stay.Reason.REQUESTED) && memory.lasting().tryTakeSpare(watch));
         }
         assertTrue(memory.responses().limit() < usual / 2);
 

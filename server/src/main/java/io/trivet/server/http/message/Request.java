@@ -9,6 +9,7 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.Quota;
 import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.flow.Stay;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LeaderlessCall;
 import io.trivet.server.service.ReadOptions;
@@ -294,7 +295,8 @@ public final class Request {
     public WaitingClient waitingClient() {
         expectLongRunning(exchange);
         Flow.of(exchange).probe();
-        return new WaitingClient(Flow.of(exchange).departure(), authorization::isCurrent, this::tryStay);
+        return new WaitingClient(
+                Flow.of(exchange).departure(), authorization::isCurrent, () -> tryStay(Stay.Reason.REQUESTED));
     }
 
     /** See {@link io.trivet.server.flow.Transfers#lasting}. */
@@ -315,13 +317,8 @@ public final class Request {
     }
 
     /** See {@link io.trivet.server.flow.RequestMemory#tryStay}. */
-    public boolean tryStay() {
-        return Flow.memory(exchange).tryStay();
-    }
-
-    /** See {@link io.trivet.server.flow.RequestMemory#tryStayForRenewals}. */
-    public boolean tryStayForRenewals() {
-        return Flow.memory(exchange).tryStayForRenewals();
+    public boolean tryStay(Stay.Reason reason) {
+        return Flow.memory(exchange).tryStay(reason);
     }
 
     /** See {@link io.trivet.server.flow.RequestMemory#beforeWait}. */

@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.flow.Pool;
 import io.trivet.server.flow.RequestMemory;
+import io.trivet.server.flow.Stay;
 import io.trivet.server.http.connection.Flow;
 import io.trivet.server.http.connection.LastingResponses;
 import io.trivet.server.http.load.RequestLoad;
@@ -154,7 +155,7 @@ public final class Responder {
             exchange.getResponseSender().send(ByteBuffer.wrap(whole.bytes()));
         } else if (body instanceof Body.Pushed pushed) {
             lasting.attachTo(exchange);
-            Flow.memory(exchange).stay();
+            Flow.memory(exchange).tryStay(Stay.Reason.ADMITTED);
             pushed.sender().accept(exchange);
         } else {
             throw new AssertionError(body);

@@ -3,6 +3,7 @@ package io.trivet.server.http.etcd.rpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.config.MemoryBudget;
+import io.trivet.server.flow.Stay;
 import io.trivet.server.http.access.Rule;
 import io.trivet.server.http.message.Body;
 import io.trivet.server.http.message.Endpoint;
@@ -200,7 +201,7 @@ public final class EtcdMethods {
     private static CompletableFuture<Response> lasting(Signature signature, Request request, Response stream) {
         CompletableFuture<Response> allowed = allowed(signature, request, stream);
         boolean renews = signature.isWrite(); // no other stream writes
-        if (!(renews ? request.tryStayForRenewals() : request.tryStay())) {
+        if (!request.tryStay(renews ? Stay.Reason.RENEWALS : Stay.Reason.REQUESTED)) {
             throw EtcdErrors.forNextNode(EtcdErrors.TOO_MANY_REQUESTS).exception();
         }
         return allowed;
