@@ -8,14 +8,17 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.trivet.server.auth.Passwords;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.raft.jraft.JRaftGlobals;
 import io.trivet.server.raft.storage.RaftMeta;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
@@ -64,6 +67,19 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.trivet.server.http..", "io.trivet.server.service..", "io.trivet.server.raft..")
                 .check(CLASSES);
+    }
+
+    /** A client can choose keys with equal hashes: see {@link KeyBytes}. It cannot choose the digest of a password. */
+    @Test
+    void when_aMapOrSetHoldsKeys_then_theyAreNoByteBuffers() {
+        assertEquals(
+                List.of(Passwords.class.getName() + ".remembered"),
+                CLASSES.stream()
+                        .flatMap(type -> type.getFields().stream())
+                        .filter(field -> field.getType().getName().matches(".*(Map|Set)<java\\.nio\\.ByteBuffer.*"))
+                        .map(JavaField::getFullName)
+                        .sorted()
+                        .toList());
     }
 
     /** The adapter, and the three packages with the parts that it gives JRaft. */

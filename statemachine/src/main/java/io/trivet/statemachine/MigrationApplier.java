@@ -3,6 +3,7 @@ package io.trivet.statemachine;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.CopiedRecord;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.MigrationStep;
 import io.trivet.statemachine.command.MigrationStep.CopiedLease;
@@ -24,7 +25,6 @@ import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.Migration;
 import io.trivet.statemachine.storage.RecordCodec;
 import io.trivet.statemachine.storage.Version;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,12 +123,12 @@ final class MigrationApplier {
         if (here.nextKey() == null || !here.isSameAs(copy.from()) || revision < here.revision()) {
             return Reason.MIGRATION_ELSEWHERE;
         }
-        Map<ByteBuffer, KeyDraft> drafts = new LinkedHashMap<>();
+        Map<KeyBytes, KeyDraft> drafts = new LinkedHashMap<>();
         for (CopiedRecord record : copy.records()) {
             if (record.modRevision() > revision) {
                 return Reason.MIGRATION_DIFFERS;
             }
-            drafts.put(ByteBuffer.wrap(record.key()), draft(record, copiedOrdinal(record), 0));
+            drafts.put(new KeyBytes(record.key()), draft(record, copiedOrdinal(record), 0));
         }
         if (!makeLeases(copy.records(), drafts.values())) {
             return Reason.LEASE_FULL;
@@ -203,12 +203,12 @@ final class MigrationApplier {
         if (changes.get(0).modRevision() != pending.state().revision() + 1) {
             return Reason.MIGRATION_ELSEWHERE;
         }
-        Map<ByteBuffer, KeyDraft> drafts = new LinkedHashMap<>();
+        Map<KeyBytes, KeyDraft> drafts = new LinkedHashMap<>();
         for (CopiedRecord change : changes) {
             KeyDraft draft = draft(change, 0, pending.now());
             draft.recreated = change.version() == 1 && draft.before != null;
             changedBytes += draft.key.length + RecordCodec.wholeBytes(draft.before);
-            if (drafts.put(ByteBuffer.wrap(draft.key), draft) != null || !follows(change, draft.before)) {
+            if (drafts.put(new KeyBytes(draft.key), draft) != null || !follows(change, draft.before)) {
                 return Reason.MIGRATION_DIFFERS;
             } else if (drafts.size() > TransactionRun.MAX_CHANGES || changedBytes > TransactionRun.MAX_CHANGED_BYTES) {
                 return Reason.TOO_LARGE;

@@ -3,7 +3,7 @@ package io.trivet.server.service;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.statemachine.ChangeListener;
 import io.trivet.statemachine.changes.KeyChange;
-import java.nio.ByteBuffer;
+import io.trivet.statemachine.command.KeyBytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * before, so that every change that the read missed wakes it.
  */
 final class KeyWaiters implements ChangeListener {
-    private final Map<ByteBuffer, Set<Runnable>> waiting = new ConcurrentHashMap<>();
+    private final Map<KeyBytes, Set<Runnable>> waiting = new ConcurrentHashMap<>();
     private final Executor executor;
-    private final Function<KeyChange, @Nullable ByteBuffer> name;
+    private final Function<KeyChange, @Nullable KeyBytes> name;
 
     /**
      * @param executor wakes the waiters
      * @param name maps a change to what requests wait on, such as its key; null if it wakes none
      */
-    KeyWaiters(Executor executor, Function<KeyChange, @Nullable ByteBuffer> name) {
+    KeyWaiters(Executor executor, Function<KeyChange, @Nullable KeyBytes> name) {
         this.executor = executor;
         this.name = name;
     }
@@ -39,7 +39,7 @@ final class KeyWaiters implements ChangeListener {
      *
      * @param wake called once the key may have changed; must not block
      */
-    void add(ByteBuffer key, Runnable wake) {
+    void add(KeyBytes key, Runnable wake) {
         waiting.compute(key, (same, waiters) -> {
             Set<Runnable> more = waiters == null ? new LinkedHashSet<>() : waiters;
             more.add(wake);
@@ -47,7 +47,7 @@ final class KeyWaiters implements ChangeListener {
         });
     }
 
-    void remove(ByteBuffer key, Runnable wake) {
+    void remove(KeyBytes key, Runnable wake) {
         waiting.computeIfPresent(key, (same, waiters) -> {
             waiters.remove(wake);
             return waiters.isEmpty() ? null : waiters;
@@ -77,9 +77,9 @@ final class KeyWaiters implements ChangeListener {
         wake(waiting.keySet());
     }
 
-    private void wake(Collection<ByteBuffer> keys) {
+    private void wake(Collection<KeyBytes> keys) {
         List<Runnable> woken = new ArrayList<>();
-        for (ByteBuffer key : keys) {
+        for (KeyBytes key : keys) {
             Set<Runnable> waiters = waiting.remove(key);
             if (waiters != null) {
                 woken.addAll(waiters);

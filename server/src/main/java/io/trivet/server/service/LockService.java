@@ -13,12 +13,12 @@ import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Command.KeepWaiting.LockTicket;
 import io.trivet.statemachine.command.Comparison;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,9 +95,9 @@ public final class LockService implements AutoCloseable {
     }
 
     /** The ticket of the lock's holder after this change; null if the key is not a held lock. */
-    private static @Nullable ByteBuffer ticket(KeyChange change) {
+    private static @Nullable KeyBytes ticket(KeyChange change) {
         Holder holder = change.holder();
-        return holder == null ? null : ByteBuffer.wrap(holder.ticket());
+        return holder == null ? null : new KeyBytes(holder.ticket());
     }
 
     /**
@@ -171,7 +171,7 @@ public final class LockService implements AutoCloseable {
         private boolean wasQueued;
 
         WaitingLock(Request request, Deadline deadline, WaitingClient client, Executor thread) {
-            super(handovers, ByteBuffer.wrap(request.ticket()), deadline, client, thread);
+            super(handovers, new KeyBytes(request.ticket()), deadline, client, thread);
             this.request = request;
         }
 

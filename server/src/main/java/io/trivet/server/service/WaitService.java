@@ -6,7 +6,7 @@ import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.statemachine.Store;
-import java.nio.ByteBuffer;
+import io.trivet.statemachine.command.KeyBytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,7 +38,7 @@ public final class WaitService implements AutoCloseable {
         this.scheduler = scheduler;
         this.reads = reads;
         this.timer = scheduler.timer("trivet-waits");
-        this.changes = new KeyWaiters(executor, change -> ByteBuffer.wrap(change.key()));
+        this.changes = new KeyWaiters(executor, change -> new KeyBytes(change.key()));
         this.waiting = new WaitingRequests<>(access, timer, maxWaits, "too many reads wait for a change on this node");
         metrics.gauge("trivet.reads.waiting", "Reads that wait for a change", waiting, WaitingRequests::count);
         store.listen(changes);
@@ -61,7 +61,7 @@ public final class WaitService implements AutoCloseable {
             return waiting.noMemory();
         }
         Deadline deadline = Deadline.after(maxWait, scheduler);
-        return waiting.begin(new WaitingRequest<KvRead>(changes, ByteBuffer.wrap(key), deadline, client, thread) {
+        return waiting.begin(new WaitingRequest<KvRead>(changes, new KeyBytes(key), deadline, client, thread) {
             @Override
             void attempt() {
                 reads.read(key, options, thread).whenComplete((read, failure) -> {

@@ -4,7 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
-import java.nio.ByteBuffer;
+import io.trivet.statemachine.command.KeyBytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ abstract class WaitingRequest<T> {
     final Executor thread;
 
     private final KeyWaiters changes;
-    private final ByteBuffer key;
+    private final KeyBytes key;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Runnable wake = this::wake;
     private volatile CompletableFuture<Void> woken = new CompletableFuture<>();
@@ -31,7 +31,7 @@ abstract class WaitingRequest<T> {
      * @param changes wakes the request
      * @param key the key to wait on, as {@code changes} names it
      */
-    WaitingRequest(KeyWaiters changes, ByteBuffer key, Deadline waitDeadline, WaitingClient client, Executor thread) {
+    WaitingRequest(KeyWaiters changes, KeyBytes key, Deadline waitDeadline, WaitingClient client, Executor thread) {
         this.changes = changes;
         this.key = key;
         this.waitDeadline = waitDeadline;

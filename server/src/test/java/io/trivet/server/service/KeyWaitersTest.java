@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.storage.Change;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -15,19 +15,19 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class KeyWaitersTest {
-    private static final ByteBuffer A = key("a");
-    private static final ByteBuffer B = key("b");
+    private static final KeyBytes A = key("a");
+    private static final KeyBytes B = key("b");
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final KeyWaiters waiters = new KeyWaiters(tasks::add, change -> ByteBuffer.wrap(change.key()));
+    private final KeyWaiters waiters = new KeyWaiters(tasks::add, change -> new KeyBytes(change.key()));
     private final Set<String> woken = new TreeSet<>();
 
-    private static ByteBuffer key(String text) {
-        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    private static KeyBytes key(String text) {
+        return new KeyBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static KeyChange change(String key) {
-        return new KeyChange(1, 0, new Change(Change.Kind.DELETE, key(key).array(), null), null);
+        return new KeyChange(1, 0, new Change(Change.Kind.DELETE, key(key).bytes(), null), null);
     }
 
     @Test

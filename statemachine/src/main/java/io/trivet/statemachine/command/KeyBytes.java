@@ -15,6 +15,11 @@ public final class KeyBytes implements Comparable<KeyBytes> {
         this.bytes = bytes;
     }
 
+    /** The key itself, which must not be changed. */
+    public byte[] bytes() {
+        return bytes;
+    }
+
     @Override
     public int compareTo(KeyBytes other) {
         return Arrays.compareUnsigned(bytes, other.bytes);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param start the inclusive start; empty for no lower bound
  * @param end the exclusive end; null for no upper bound
  */
-public record KeyRange(byte[] start, byte @Nullable [] end) {
+public record KeyRange(byte[] start, byte @Nullable [] end) implements Comparable<KeyRange> {
     public static final KeyRange ALL = new KeyRange(new byte[0], null);
 
     /** The keys with this prefix; all keys if it is empty. */
@@ -107,6 +107,13 @@ public record KeyRange(byte[] start, byte @Nullable [] end) {
     /** The length of both bounds together. */
     public long boundBytes() {
         return (long) start.length + (end == null ? 0 : end.length);
+    }
+
+    /** An order by the bounds, which hash maps need for the same reason as that of {@link KeyBytes}. */
+    @Override
+    public int compareTo(KeyRange other) {
+        int byStart = Arrays.compareUnsigned(start, other.start);
+        return byStart != 0 ? byStart : Arrays.compareUnsigned(end, other.end);
     }
 
     /** Compares the bytes of the bounds. */

@@ -3,6 +3,7 @@ package io.trivet.statemachine.expiry;
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.command.TokenVersion;
@@ -53,7 +54,7 @@ public final class LockWaiters {
 
     private static final long MAX_BYTES = 64 << 20;
 
-    private final Map<ByteBuffer, Map<ByteBuffer, Waiter>> queues = new HashMap<>();
+    private final Map<KeyBytes, Map<KeyBytes, Waiter>> queues = new HashMap<>();
     private long last;
     private final AtomicInteger waiters = new AtomicInteger();
     private long bytes;
@@ -125,8 +126,8 @@ public final class LockWaiters {
     }
 
     private void enqueue(byte[] key, Waiter waiter) {
-        queues.computeIfAbsent(ByteBuffer.wrap(key), absent -> new LinkedHashMap<>())
-                .put(ByteBuffer.wrap(waiter.request.ticket()), waiter);
+        queues.computeIfAbsent(new KeyBytes(key), absent -> new LinkedHashMap<>())
+                .put(new KeyBytes(waiter.request.ticket()), waiter);
         waiters.incrementAndGet();
         bytes += waiter.bytes;
     }
@@ -136,8 +137,8 @@ public final class LockWaiters {
         return waiters.get();
     }
 
-    private Map<ByteBuffer, Waiter> queue(byte[] key) {
-        return queues.getOrDefault(ByteBuffer.wrap(key), Map.of());
+    private Map<KeyBytes, Waiter> queue(byte[] key) {
+        return queues.getOrDefault(new KeyBytes(key), Map.of());
     }
 
     /**
@@ -148,7 +149,7 @@ public final class LockWaiters {
      */
     public boolean add(Batch batch, byte[] key, LockRequest request, @Nullable TokenVersion token, ClusterTime time) {
         if (refresh(batch, key, request.ticket(), time)) {
-            Waiter waiter = Objects.requireNonNull(queue(key).get(ByteBuffer.wrap(request.ticket())));
+            Waiter waiter = Objects.requireNonNull(queue(key).get(new KeyBytes(request.ticket())));
             if (!Objects.equals(waiter.token, token)) {
                 waiter.token = token;
                 write(batch, key, waiter);
@@ -183,7 +184,7 @@ public final class LockWaiters {
 
     /** Records that a request is still waiting. Returns whether it has a place in the queue. */
     public boolean refresh(Batch batch, byte[] key, byte[] ticket, ClusterTime time) {
-        Waiter waiter = queue(key).get(ByteBuffer.wrap(ticket));
+        Waiter waiter = queue(key).get(new KeyBytes(ticket));
         if (waiter == null) {
             return false;
         } else if (hasLostPlace(waiter, time)) {
@@ -206,12 +207,12 @@ public final class LockWaiters {
 
     /** Takes a request out of its queue, if it is there. */
     public void remove(Batch batch, byte[] key, byte[] ticket) {
-        Map<ByteBuffer, Waiter> queue = queue(key);
-        Waiter waiter = queue.isEmpty() ? null : queue.remove(ByteBuffer.wrap(ticket));
+        Map<KeyBytes, Waiter> queue = queue(key);
+        Waiter waiter = queue.isEmpty() ? null : queue.remove(new KeyBytes(ticket));
         if (waiter != null) {
             drop(batch, waiter);
             if (queue.isEmpty()) {
-                queues.remove(ByteBuffer.wrap(key));
+                queues.remove(new KeyBytes(key));
             }
         }
     }
@@ -232,7 +233,7 @@ public final class LockWaiters {
         if (count() == 0) {
             return null;
         }
-        Map<ByteBuffer, Waiter> queue = queue(key);
+        Map<KeyBytes, Waiter> queue = queue(key);
         for (Waiter waiter : queue.values()) {
             if (waiter.isEligible(time, isCurrent)) {
                 ExpiryTime expiry = waiter.expiry(MAX_SILENCE_MILLIS);
@@ -243,7 +244,7 @@ public final class LockWaiters {
         for (Iterator<Waiter> gone = queue.values().iterator(); gone.hasNext(); gone.remove()) {
             drop(batch, gone.next());
         }
-        queues.remove(ByteBuffer.wrap(key));
+        queues.remove(new KeyBytes(key));
         return null;
     }
 

@@ -2,12 +2,12 @@ package io.trivet.statemachine.outcome;
 
 import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Meta;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -80,7 +80,7 @@ final class OutcomeQueue {
     private final byte[] bounds;
     private final long maxCount;
     private final long maxBytes;
-    private final Map<ByteBuffer, Kept> unwritten = new HashMap<>();
+    private final Map<KeyBytes, Kept> unwritten = new HashMap<>();
     private final Map<Long, KeptRow> unwrittenPlaces = new HashMap<>();
     private long first;
     private long next;
@@ -135,7 +135,7 @@ final class OutcomeQueue {
      * @param now the cluster's time, or the store's clock before {@link #followClusterTime}; likewise in {@link #keep}
      */
     @Nullable Kept find(byte[] key, long now) {
-        Kept kept = unwritten.get(ByteBuffer.wrap(key));
+        Kept kept = unwritten.get(new KeyBytes(key));
         if (kept == null) {
             byte[] row = database.get(Family.META, Meta.rowKey(rows.byKey, key));
             kept = row == null ? null : decode(row);
@@ -186,7 +186,7 @@ final class OutcomeQueue {
                         .number(place.bytes())
                         .bytes(key)
                         .toBytes());
-        unwritten.put(ByteBuffer.wrap(key), kept);
+        unwritten.put(new KeyBytes(key), kept);
         unwrittenPlaces.put(kept.number(), place);
         bytes += place.bytes();
         // A large outcome may have to evict many small ones.

@@ -19,12 +19,12 @@ import io.trivet.server.service.watch.WatchRequest.Start;
 import io.trivet.server.service.watch.WatchService;
 import io.trivet.server.service.watch.WatchedKeys;
 import io.trivet.server.service.watch.Watcher;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Permission.Access;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -98,10 +98,10 @@ public final class WatchHandler {
 
     private static WatchedKeys keys(Request request) {
         Parameters parameters = request.parameters();
-        Set<ByteBuffer> keys = new LinkedHashSet<>();
-        parameters.all("key").forEach(key -> keys.add(ByteBuffer.wrap(request.checkedKey(key))));
-        Set<ByteBuffer> prefixes = new LinkedHashSet<>();
-        parameters.all("prefix").forEach(prefix -> prefixes.add(ByteBuffer.wrap(prefix)));
+        Set<KeyBytes> keys = new LinkedHashSet<>();
+        parameters.all("key").forEach(key -> keys.add(new KeyBytes(request.checkedKey(key))));
+        Set<KeyBytes> prefixes = new LinkedHashSet<>();
+        parameters.all("prefix").forEach(prefix -> prefixes.add(new KeyBytes(prefix)));
         if (keys.size() + prefixes.size() > MAX_KEYS) {
             throw ErrorResponses.badRequest(
                     "invalid_parameter",

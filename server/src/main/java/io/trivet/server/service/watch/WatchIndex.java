@@ -1,7 +1,8 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.statemachine.changes.KeyChange;
-import java.nio.ByteBuffer;
+import io.trivet.statemachine.command.KeyBytes;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,8 +16,8 @@ import java.util.TreeMap;
  */
 final class WatchIndex {
     private final Set<Watch> all = new HashSet<>();
-    private final Map<ByteBuffer, Set<Watch>> byKey = new HashMap<>();
-    private final Map<ByteBuffer, Set<Watch>> byPrefix = new HashMap<>();
+    private final Map<KeyBytes, Set<Watch>> byKey = new HashMap<>();
+    private final Map<KeyBytes, Set<Watch>> byPrefix = new HashMap<>();
 
     /** How many of the prefixes have each length. */
     private final TreeMap<Integer, Integer> lengths = new TreeMap<>();
@@ -36,9 +37,9 @@ final class WatchIndex {
         keys.keys()
                 .forEach(key ->
                         byKey.computeIfAbsent(key, same -> new HashSet<>(2)).add(watch));
-        for (ByteBuffer prefix : keys.prefixes()) {
+        for (KeyBytes prefix : keys.prefixes()) {
             byPrefix.computeIfAbsent(prefix, same -> {
-                        lengths.merge(prefix.remaining(), 1, Integer::sum);
+                        lengths.merge(prefix.bytes().length, 1, Integer::sum);
                         return new HashSet<>(2);
                     })
                     .add(watch);
@@ -56,9 +57,9 @@ final class WatchIndex {
         byRange.remove(watch);
         remove(byEnd, watch.until(), watch);
         watch.keys().keys().forEach(key -> remove(byKey, key, watch));
-        for (ByteBuffer prefix : watch.keys().prefixes()) {
+        for (KeyBytes prefix : watch.keys().prefixes()) {
             if (remove(byPrefix, prefix, watch)) {
-                lengths.computeIfPresent(prefix.remaining(), (length, count) -> count == 1 ? null : count - 1);
+                lengths.computeIfPresent(prefix.bytes().length, (length, count) -> count == 1 ? null : count - 1);
             }
         }
     }
@@ -71,15 +72,19 @@ final class WatchIndex {
 
     /** Whether there is a watch of the key. */
     boolean isWatched(byte[] key) {
-        if (byKey.containsKey(ByteBuffer.wrap(key))) {
+        if (byKey.containsKey(new KeyBytes(key))) {
             return true;
         }
         for (int length : lengths.headMap(key.length, true).keySet()) {
-            if (byPrefix.containsKey(ByteBuffer.wrap(key, 0, length))) {
+            if (byPrefix.containsKey(prefix(key, length))) {
                 return true;
             }
         }
         return byRange.stream().anyMatch(watch -> watch.keys().isInRange(key));
+    }
+
+    private static KeyBytes prefix(byte[] key, int length) {
+        return new KeyBytes(Arrays.copyOf(key, length));
     }
 
     /** Returns the watches that must receive these changes of one revision. */
@@ -90,9 +95,9 @@ final class WatchIndex {
     }
 
     private void find(byte[] key, Set<Watch> found) {
-        found.addAll(byKey.getOrDefault(ByteBuffer.wrap(key), Set.of()));
+        found.addAll(byKey.getOrDefault(new KeyBytes(key), Set.of()));
         for (int length : lengths.headMap(key.length, true).keySet()) {
-            found.addAll(byPrefix.getOrDefault(ByteBuffer.wrap(key, 0, length), Set.of()));
+            found.addAll(byPrefix.getOrDefault(prefix(key, length), Set.of()));
         }
         for (Watch watch : byRange) {
             if (watch.keys().isInRange(key)) {

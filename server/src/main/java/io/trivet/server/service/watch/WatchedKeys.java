@@ -1,8 +1,8 @@
 package io.trivet.server.service.watch;
 
 import io.trivet.server.flow.FlowLimits;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.KeyRange;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param range all keys of a range; null for none
  */
 public record WatchedKeys(
-        Set<ByteBuffer> keys,
-        Set<ByteBuffer> prefixes,
+        Set<KeyBytes> keys,
+        Set<KeyBytes> prefixes,
         @Nullable KeyRange range) {
 
     /** The keys of a range, in the form that finds its watches fastest. */
     public static WatchedKeys of(KeyRange range) {
-        ByteBuffer start = ByteBuffer.wrap(range.start());
+        KeyBytes start = new KeyBytes(range.start());
         if (range.isKey()) {
             return new WatchedKeys(Set.of(start), Set.of(), null);
         }
@@ -34,12 +34,12 @@ public record WatchedKeys(
     }
 
     public boolean contains(byte[] key) {
-        if (isInRange(key) || keys.contains(ByteBuffer.wrap(key))) {
+        if (isInRange(key) || keys.contains(new KeyBytes(key))) {
             return true;
         }
-        for (ByteBuffer prefix : prefixes) {
-            int length = prefix.remaining();
-            if (length <= key.length && prefix.equals(ByteBuffer.wrap(key, 0, length))) {
+        for (KeyBytes prefix : prefixes) {
+            int length = prefix.bytes().length;
+            if (length <= key.length && Arrays.equals(prefix.bytes(), 0, length, key, 0, length)) {
                 return true;
             }
         }
@@ -61,7 +61,7 @@ public record WatchedKeys(
         long ofRange = range == null ? 0 : range.boundBytes();
         return ofRange
                 + Stream.concat(keys.stream(), prefixes.stream())
-                        .mapToLong(key -> 2L * key.remaining())
+                        .mapToLong(key -> 2L * key.bytes().length)
                         .sum();
     }
 
@@ -72,17 +72,11 @@ public record WatchedKeys(
     /** Returns these keys as sorted, disjoint ranges. */
     List<KeyRange> ranges() {
         List<KeyRange> all = new ArrayList<>();
-        keys.forEach(key -> all.add(new KeyRange(bytes(key), Arrays.copyOf(bytes(key), key.remaining() + 1))));
-        prefixes.forEach(prefix -> all.add(KeyRange.ofPrefix(bytes(prefix))));
+        keys.forEach(key -> all.add(KeyRange.ofKey(key.bytes())));
+        prefixes.forEach(prefix -> all.add(KeyRange.ofPrefix(prefix.bytes())));
         if (range != null) {
             all.add(range);
         }
         return KeyRange.union(all);
-    }
-
-    private static byte[] bytes(ByteBuffer key) {
-        byte[] bytes = new byte[key.remaining()];
-        key.duplicate().get(bytes);
-        return bytes;
     }
 }

@@ -24,6 +24,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.CopiedRecord;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
@@ -70,9 +71,9 @@ class WatchServiceTest {
     private static final List<WatchedKeys> WATCHED = List.of(
             new WatchedKeys(Set.of(), Set.of(), KeyRange.ALL),
             new WatchedKeys(Set.of(), Set.of(), new KeyRange(bytes("b"), bytes("c1"))),
-            new WatchedKeys(Set.of(), Set.of(ByteBuffer.wrap(bytes("a"))), null),
-            new WatchedKeys(Set.of(ByteBuffer.wrap(bytes("c3"))), Set.of(ByteBuffer.wrap(bytes("d"))), null),
-            new WatchedKeys(Set.of(ByteBuffer.wrap(bytes("a1"))), Set.of(), null));
+            new WatchedKeys(Set.of(), Set.of(new KeyBytes(bytes("a"))), null),
+            new WatchedKeys(Set.of(new KeyBytes(bytes("c3"))), Set.of(new KeyBytes(bytes("d"))), null),
+            new WatchedKeys(Set.of(new KeyBytes(bytes("a1"))), Set.of(), null));
 
     @TempDir
     private Path folder;
@@ -189,7 +190,7 @@ class WatchServiceTest {
     @Test
     void when_theLastRevisionIsAboutOtherKeys_then_theWatchEndsAllTheSame() throws Exception {
         Semaphore ready = new Semaphore(0);
-        try (Watch watch = open(new WatchedKeys(Set.of(ByteBuffer.wrap(bytes("a"))), Set.of(), null), 1)) {
+        try (Watch watch = open(new WatchedKeys(Set.of(new KeyBytes(bytes("a"))), Set.of(), null), 1)) {
             assertEquals(new Watch.Begun(0), watch.poll(ready::release));
             assertNull(watch.poll(ready::release));
             ready.acquire(); // it has joined those that keep up

@@ -3,8 +3,8 @@ package io.trivet.server.service.watch;
 import static io.trivet.testing.Utf8.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.command.KeyRange;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class WatchedKeysTest {
-    private static Set<ByteBuffer> keys(String... keys) {
+    private static Set<KeyBytes> keys(String... keys) {
         return Arrays.stream(keys)
-                .map(key -> ByteBuffer.wrap(key.getBytes(StandardCharsets.US_ASCII)))
+                .map(key -> new KeyBytes(key.getBytes(StandardCharsets.US_ASCII)))
                 .collect(Collectors.toSet());
     }
 
