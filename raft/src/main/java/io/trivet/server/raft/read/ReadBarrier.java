@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Waiters are completed on the thread that completes the round; what they do next must not block.
  */
-final class ReadBarrier {
+public final class ReadBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(ReadBarrier.class);
 
     /** The result of a round. */
@@ -49,7 +49,7 @@ final class ReadBarrier {
     }
 
     /** One read-index round. It reports its result on any thread; only the first report counts. */
-    interface Round {
+    public interface Round {
         void start(Consumer<Result> done);
     }
 
@@ -79,7 +79,7 @@ final class ReadBarrier {
     private volatile boolean isFailing;
 
     /** Creates a barrier whose rounds do not wait for the store. */
-    ReadBarrier(
+    public ReadBarrier(
             Scheduler scheduler, TimerThread timer, RoundTrip roundTrip, Round round, Supplier<FailureException> late) {
         this(scheduler, timer, roundTrip, new LongEntries(scheduler), round, late);
     }
@@ -113,7 +113,7 @@ final class ReadBarrier {
      *
      * @param thread starts the round if this read is the first to need one; reads that arrive until then share it
      */
-    CompletableFuture<Void> await(Deadline deadline, Executor thread) {
+    public CompletableFuture<Void> await(Deadline deadline, Executor thread) {
         CompletableFuture<Void> future = deadline.limit(new CompletableFuture<>(), late, Runnable::run, this::movedAt);
         synchronized (this) {
             waiting.add(new PendingRead(thread, future));
@@ -151,7 +151,7 @@ final class ReadBarrier {
     }
 
     /** An upper bound for how stale the store is: the age of the last confirmed round; null before the first one. */
-    @Nullable Duration staleness() {
+    public @Nullable Duration staleness() {
         return everConfirmed ? Duration.ofNanos(scheduler.nanoTime() - confirmedAt) : null;
     }
 

@@ -21,6 +21,8 @@ import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
 import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.peer.TermConfirmation;
+import io.trivet.server.raft.read.ReadBarrier;
+import io.trivet.server.raft.read.ReadBarrier.Result;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.QueueMetrics;
 import io.trivet.server.raft.write.WriteQueue;
@@ -44,9 +46,8 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated log of one process, with the real write queue, store, cluster level and cluster clock. */
+/** The replicated log of one process, with the real write queue, read barrier, store, cluster level and cluster clock. */
 public final class SimulatedLog implements ReplicatedLog, Replica {
-    private static final long RETRY_NANOS = Duration.ofMillis(10).toNanos();
     private static final Duration ROUND = Duration.ofMillis(500);
 
     /** Shared, because nothing here reads the metrics, and creating them is slow. */
@@ -70,10 +71,10 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
     private final SimulatedSender sender;
     private final ClusterLevel level;
     private final WriteQueue writes;
+    private final ReadBarrier barrier;
     private final LevelGate gate;
 
     private final List<Waiter> waiters = new ArrayList<>();
-    private @Nullable Long confirmedAt;
 
     /**
      * @param logs the logs of the processes that the members' names resolve to, by their ids
@@ -114,6 +115,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
                 MAX_WRITES,
                 Integer.MAX_VALUE,
                 RaftMember.ELECTION_TIMEOUT);
+        this.barrier = new ReadBarrier(scheduler, timer, roundTrip, this::startRound, this::late);
         this.gate = new LevelGate(store, deadline -> readBarrier(deadline, Runnable::run));
         leadership.onSuccession(roundTrip::reset);
         leadership.onSuccession(writes::leaderChanged);
@@ -242,41 +244,29 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     @Override
     public CompletableFuture<Void> readBarrier(Deadline deadline, Executor thread) {
-        CompletableFuture<Void> fresh = new CompletableFuture<>();
-        thread.execute(() -> startRound(deadline, fresh));
-        return deadline.bound(
-                fresh,
-                () -> member.leader() == null
-                        ? FailureException.noLeader("the read was not confirmed in time")
-                        : FailureException.late("the read was not confirmed in time"));
+        return barrier.await(deadline, thread);
     }
 
-    private void startRound(Deadline deadline, CompletableFuture<Void> fresh) {
-        if (deadline.hasPassed()) {
+    private FailureException late() {
+        return member.leader() == null
+                ? FailureException.noLeader("the read was not confirmed in time")
+                : FailureException.late("the read was not confirmed in time");
+    }
+
+    private void startRound(Consumer<Result> done) {
+        RaftMember leader = member.leader();
+        if (leader == null) {
+            done.accept(member.isLeaderless() ? Result.NO_LEADER : Result.RETRY);
             return;
         }
-        if (member.isLeaderless()) {
-            fresh.completeExceptionally(FailureException.noLeader("the cluster has no leader now"));
-            return;
-        }
-        long begun = scheduler.nanoTime();
         CompletableFuture<Void> round = new CompletableFuture<>();
         Deadline.after(ROUND, scheduler)
                 .bound(round, () -> FailureException.noLeader("the round took too long"))
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        confirmedAt = confirmedAt == null ? begun : (Long) Math.max(confirmedAt, begun);
-                        roundTrip.record(scheduler.nanoTime() - begun);
-                        fresh.complete(null);
-                    } else {
-                        scheduler.after(RETRY_NANOS, () -> startRound(deadline, fresh));
-                    }
-                });
-        RaftMember leader = member.leader();
+                .whenComplete((confirmed, failure) -> done.accept(failure == null ? Result.CONFIRMED : Result.RETRY));
         TermConfirmation own = member.guards().confirmations().own();
         if (leader == member) {
             member.replication().readIndex(own).thenAccept(index -> reach(index, round));
-        } else if (leader != null) {
+        } else {
             int to = leader.id();
             Consumer<Long> respond =
                     index -> network.deliver(to, member.id(), () -> scheduler.after(0, () -> reach(index, round)));
@@ -340,7 +330,7 @@ public final class SimulatedLog implements ReplicatedLog, Replica {
 
     @Override
     public @Nullable Duration staleness() {
-        return confirmedAt == null ? null : Duration.ofNanos(scheduler.nanoTime() - confirmedAt);
+        return barrier.staleness();
     }
 
     @Override

@@ -35,6 +35,7 @@ class SabotageIT {
             list-mixes-revisions;   a list is wrong
             lost-events;            was not told of revision
             old-leader-reads;       a linearizable read misses|does not reflect what was answered before
+            read-joins-round;       a linearizable read misses|does not reflect what was answered before|stale answer
             reads-without-barrier;  does not reflect what was answered before
             sent-twice;             nobody has written .* as told
             transaction-in-halves;  told revision .*, but it was
