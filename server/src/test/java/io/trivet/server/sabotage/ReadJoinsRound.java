@@ -1,25 +1,28 @@
 package io.trivet.server.sabotage;
 
-import java.util.List;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import net.bytebuddy.asm.Advice;
 
 /** A read that arrives while a read-index round is under way is served by that round, whose index may be too old for it. */
 public final class ReadJoinsRound {
+    private static final Map<Object, CompletableFuture<Void>> LAST_READS =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
     private ReadJoinsRound() {}
 
-    @Advice.OnMethodEnter
-    static void join(
-            @Advice.This Object barrier,
-            @Advice.FieldValue("waiting") List<Object> waiting,
-            @Advice.Argument(3) List<Object> served) {
-        joinAll(barrier, waiting, served);
+    @Advice.OnMethodExit
+    static void join(@Advice.This Object barrier, @Advice.Return CompletableFuture<Void> read) {
+        serveWithPrevious(barrier, read);
     }
 
-    /** Serves all that wait. */
-    public static void joinAll(Object barrier, List<Object> waiting, List<Object> served) {
-        synchronized (barrier) {
-            served.addAll(waiting);
-            waiting.clear();
+    /** Serves a read together with the one before it, if that still waits. */
+    public static void serveWithPrevious(Object barrier, CompletableFuture<Void> read) {
+        CompletableFuture<Void> previous = LAST_READS.put(barrier, read);
+        if (previous != null && !previous.isDone()) {
+            previous.thenRun(() -> read.complete(null));
         }
     }
 }

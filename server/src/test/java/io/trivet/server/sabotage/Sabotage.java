@@ -13,7 +13,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 /** The ways in which a server can be broken, each in one method. */
 enum Sabotage {
     READS_WITHOUT_BARRIER(ReadsWithoutBarrier.class, "io.trivet.server.service.StoreAccess", named("barrier")),
-    READ_JOINS_ROUND(ReadJoinsRound.class, "io.trivet.server.raft.read.ReadBarrier", named("finish")),
+    READ_JOINS_ROUND(ReadJoinsRound.class, "io.trivet.server.raft.read.ReadBarrier", named("await")),
     FORWARDS_TWICE(
             ForwardsTwice.class,
             "io.trivet.server.raft.peer.PeerTransport",
