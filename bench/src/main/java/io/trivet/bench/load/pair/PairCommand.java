@@ -1,6 +1,5 @@
 package io.trivet.bench.load.pair;
 
-import java.util.concurrent.locks.LockSupport;
 import io.trivet.bench.load.driver.Benchmark;
 import io.trivet.bench.load.driver.Driver;
 import io.trivet.bench.load.measure.WarmUp;
@@ -18,6 +17,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -47,7 +47,8 @@ sealed interface Traffic {
         @Override
         public Turns measured(Workload workload, int percent) {
             int each = clients == 1 ? 1 : clients * workload.operationsPerClient();
-            return new Turns(Math.max(1, workload.operations(clients) * percent / 100 / each), clients == 1 ? 1 : each * repeat);
+            return new Turns(
+                    Math.max(1, workload.operations(clients) * percent / 100 / each), clients == 1 ? 1 : each * repeat);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.write;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.ArrayDeque;
@@ -19,6 +20,9 @@ final class Batch implements Iterable<PendingWrite> {
     static final int FULL_WRITES = 256;
 
     private static final int FULL_BYTES = 256 << 10;
+
+    /** Queued writes are enough to be sent when this many need an entry of their own: half of what may be in flight. */
+    private static final int FULL_SOLITARY = Pace.MAX_IN_FLIGHT / 2;
 
     private final Deque<PendingWrite> pending = new ArrayDeque<>();
     private int writes;
@@ -99,12 +103,7 @@ final class Batch implements Iterable<PendingWrite> {
     }
 
     boolean isFull() {
-        return writes >= FULL_WRITES || weight >= FULL_BYTES;
-    }
-
-    /** Whether later writes can join the first one. They cannot pass a write that needs an entry of its own. */
-    boolean canGrow() {
-        return !isFull() && solitary == 0;
+        return writes >= FULL_WRITES || weight >= FULL_BYTES || solitary >= FULL_SOLITARY;
     }
 
     boolean hasRenewal() {
@@ -113,7 +112,7 @@ final class Batch implements Iterable<PendingWrite> {
 
     /** Whether a write can share one entry with this batch. */
     boolean hasRoomFor(PendingWrite write) {
-        return isEmpty() || (canGrow() && write.sharesEntry);
+        return isEmpty() || (!isFull() && solitary == 0 && write.sharesEntry);
     }
 
     List<Write> writes() {

@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the next batch may go to one leader: when its {@link Pace} and {@link #BYTES_IN_FLIGHT} allow it.
+ * Decides when the next {@link Flight} may go to one leader: when its {@link Pace} and {@link #BYTES_IN_FLIGHT} allow it.
  *
  * <p>A renewal is urgent. Its entry must get a time before the lease expires, even while the disks stall, and its client
  * needs two renewals to complete within one TTL.
@@ -45,6 +45,7 @@ final class SendWindow {
     private final Scheduler clock;
     private final Alarm alarm;
     private final Pace pace;
+    private int batchesInFlight;
     private long bytesInFlight;
 
     /** For how many writes the leader lingers, and until when. */
@@ -66,35 +67,53 @@ final class SendWindow {
         pace.arrived(write.writes.size());
     }
 
-    /** Whether the next batch of the waiting writes may be sent now. */
+    /** Whether the waiting writes may be sent now. */
     boolean isOpenFor(Batch waiting) {
-        boolean canGrow = waiting.canGrow();
+        boolean canGrow = !waiting.isFull();
         return !waiting.isEmpty()
                 && closedBy == null
-                && bytesInFlight < BYTES_IN_FLIGHT
+                && hasRoom()
                 && (pace.maySend(canGrow) || (waiting.hasRenewal() && pace.maySendUrgent()))
                 && (!canGrow || waiting.size() >= expectedWrites || alarm.hasCome(lingersUntil));
     }
 
-    void sent(Batch batch) {
+    private boolean hasRoom() {
+        return batchesInFlight < Pace.MAX_IN_FLIGHT && bytesInFlight < BYTES_IN_FLIGHT;
+    }
+
+    /** Takes all waiting writes for which there is room. The window must be open. */
+    Flight take(Backlog backlog) {
+        Flight flight = new Flight(this, clock.nanoTime());
+        while (hasRoom() && !backlog.waiting().isEmpty()) {
+            Batch batch = backlog.take();
+            flight.batches.add(batch);
+            batchesInFlight++;
+            bytesInFlight += batch.weight();
+        }
         pace.sent();
-        bytesInFlight += batch.weight();
         expectedWrites = 0;
+        return flight;
     }
 
-    /** Records that a batch has its outcomes, and how long it took. */
-    void completed(Batch batch, Batch waiting, long nanos) {
+    /** Records that a batch has its outcomes, or has failed. */
+    void ended(Flight flight, Batch batch, boolean hasFailed, Batch waiting) {
+        batchesInFlight--;
+        bytesInFlight -= batch.weight();
+        flight.hasFailed |= hasFailed;
+        if (flight.ended++ == 0) {
+            flight.writers = flight.batches.stream().mapToInt(Batch::size).sum() + waiting.size();
+        }
+        if (flight.ended < flight.batches.size()) {
+            return;
+        }
+        if (flight.hasFailed) {
+            pace.failed();
+            expectedWrites = 0;
+            return;
+        }
+        long nanos = clock.nanoTime() - flight.sentAt;
         pace.completed(nanos);
-        bytesInFlight -= batch.weight();
-        // An entry such as a compaction prompts no client to write again.
-        boolean lingers = isLocal && pace.takesTurns() && batch.first().sharesEntry;
-        expectedWrites = lingers ? batch.size() + waiting.size() : 0;
+        expectedWrites = isLocal && pace.takesTurns() ? flight.writers : 0;
         lingersUntil = clock.nanoTime() + Math.min((long) (nanos * LINGER), MAX_LINGER_NANOS);
-    }
-
-    void failed(Batch batch) {
-        pace.failed();
-        bytesInFlight -= batch.weight();
-        expectedWrites = 0;
     }
 }

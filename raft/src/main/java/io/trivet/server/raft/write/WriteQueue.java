@@ -174,35 +174,29 @@ public final class WriteQueue {
         timer.after(CachedRaftState.MAX_AGE.toNanos(), this::sendReady);
     }
 
-    /** Sends batches for as long as the window allows. */
+    /** Sends the waiting writes for as long as the window allows. */
     private void sendReady() {
-        while (true) {
-            SendWindow to;
-            Batch batch;
-            synchronized (this) {
-                isSendScheduled = false;
-                followLeader();
-                to = window;
-                batch = takeBatch();
+        for (Flight flight = takeFlight(); flight != null; flight = takeFlight()) {
+            for (Batch batch : flight.batches) {
+                send(flight, batch);
             }
-            if (batch.isEmpty()) {
-                return;
-            }
-            long sentAt = scheduler.nanoTime();
-            CompletableFuture<List<Outcome>> sent = send(batch, to, sentAt);
-            // If the batch is already complete, this loop sends the next: a recursion could be as deep as the queue is
-            // long.
-            Runnable next = sent.isDone() ? () -> {} : this::sendReady;
-            sent.whenComplete((outcomes, failure) -> {
-                if (failure == null) {
-                    completed(batch, to, scheduler.nanoTime() - sentAt);
-                    next.run();
-                    batch.complete(outcomes); // last, as the clients' callbacks may take long
-                } else {
-                    failed(batch, to, Threads.unwrap(failure), next);
-                }
-            });
         }
+    }
+
+    private void send(Flight flight, Batch batch) {
+        CompletableFuture<List<Outcome>> sent = deliver(batch, flight.window, flight.sentAt);
+        // If the batch is already complete, the caller's loop sends the next: a recursion could be as deep as the queue
+        // is long.
+        Runnable next = sent.isDone() ? () -> {} : this::sendReady;
+        sent.whenComplete((outcomes, failure) -> {
+            if (failure == null) {
+                completed(flight, batch);
+                next.run();
+                batch.complete(outcomes); // last, as the clients' callbacks may take long
+            } else {
+                failed(flight, batch, Threads.unwrap(failure), next);
+            }
+        });
     }
 
     /** Opens a new window if the leader has changed. */
@@ -230,20 +224,24 @@ public final class WriteQueue {
         return window.isLocal && !mayAppend.getAsBoolean();
     }
 
-    /** Removes the next batch from the queue. It is empty if the writes have to wait. */
-    private Batch takeBatch() {
-        Batch batch = maySend() ? backlog.take() : new Batch();
-        batch.forEach(write -> {
-            write.postpone(movedAt());
-            write.sentTo = window;
-        });
-        if (!batch.isEmpty()) {
-            window.sent(batch);
+    /** Removes the next writes from the queue; null if they have to wait. */
+    private synchronized @Nullable Flight takeFlight() {
+        isSendScheduled = false;
+        followLeader();
+        if (!maySend()) {
+            return null;
         }
-        return batch;
+        Flight flight = window.take(backlog);
+        for (Batch batch : flight.batches) {
+            batch.forEach(write -> {
+                write.postpone(movedAt());
+                write.sentTo = window;
+            });
+        }
+        return flight;
     }
 
-    private CompletableFuture<List<Outcome>> send(Batch batch, SendWindow to, long now) {
+    private CompletableFuture<List<Outcome>> deliver(Batch batch, SendWindow to, long now) {
         try {
             metrics.waited(batch, to.isLocal, now);
             return to.isLocal
@@ -254,19 +252,19 @@ public final class WriteQueue {
         }
     }
 
-    private synchronized void completed(Batch batch, SendWindow to, long nanos) {
+    private synchronized void completed(Flight flight, Batch batch) {
         completedAt = scheduler.nanoTime();
         batch.forEach(backlog::release);
-        to.completed(batch, backlog.waiting(), nanos);
+        flight.window.ended(flight, batch, false, backlog.waiting());
     }
 
     /** Requeues the writes if the failure shows that another leader may take them, and otherwise fails them. */
-    private void failed(Batch batch, SendWindow to, Throwable failure, Runnable next) {
+    private void failed(Flight flight, Batch batch, Throwable failure, Runnable next) {
         Deque<PendingWrite> removedWrites = new ArrayDeque<>();
         synchronized (this) {
-            to.failed(batch);
+            flight.window.ended(flight, batch, true, backlog.waiting());
             batch.lastToFirst().forEachRemaining(write -> {
-                if (!putBackOrRelease(write, to, failure)) {
+                if (!putBackOrRelease(write, flight.window, failure)) {
                     removedWrites.addFirst(write);
                 }
             });

@@ -106,16 +106,31 @@ class WriteQueueBatchTest extends WriteQueueFixture {
     }
 
     @Test
-    void when_aCommandCannotShareAnEntry_then_itGoesAloneAndAtOnce_andNoPauseFollows() {
+    void when_aCommandCannotShareAnEntry_then_itGoesWithTheOthersInAnEntryOfItsOwn() {
         propose(put(1));
         propose(put(2));
         propose(new Write(new Command.Compact(1)));
         propose(new Write(new Command.Compact(2)));
         propose(put(3));
         propose(put(4));
-        assertEquals("[1] [2] [-1] [-1]", batches());
-        IntStream.range(0, 4).forEach(i -> sent.get(i).end());
+        assertEquals("[1]", batches());
+        end(0);
         assertEquals("[1] [2] [-1] [-1] [3, 4]", batches());
+    }
+
+    @Test
+    void when_clientsWithEntriesOfTheirOwnWriteAgain_then_theNextEntriesGoOnceAllHave() {
+        List<Runnable> atHand = new ArrayList<>();
+        for (int client = 0; client < 3; client++) {
+            propose(new Write(new Command.Compact(1)), atHand::add).thenRun(() -> propose(put(1)));
+        }
+        atHand.getFirst().run();
+        pass(Duration.ofMillis(10));
+        sent.get(0).end();
+        sent.get(1).end();
+        assertEquals(3, sent.size());
+        sent.get(2).end();
+        assertEquals("[-1] [-1] [-1] [1, 1, 1]", batches());
     }
 
     @Test

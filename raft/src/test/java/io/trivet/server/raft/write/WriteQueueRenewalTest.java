@@ -7,13 +7,13 @@ import static io.trivet.server.raft.write.TestQueue.written;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.raft.pace.Pace;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.storage.ClusterTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +94,9 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
             receive(List.of(new Write(renewal)));
             pass(Duration.ofMillis(10));
         }
-        assertEquals(1 + renewals, sent.stream().mapToInt(batch -> batch.writes().size()).sum());
+        assertEquals(
+                1 + renewals,
+                sent.stream().mapToInt(batch -> batch.writes().size()).sum());
 
         for (int i = 0; i < 100; i++) {
             receive(List.of(new Write(renewal)));
