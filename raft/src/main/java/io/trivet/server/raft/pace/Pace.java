@@ -101,7 +101,7 @@ public final class Pace {
 
     /** Whether a batch may go that must not wait for a response. It still gathers calls for {@link #SLACK}. */
     public boolean maySendUrgent() {
-        return inFlight < MAX_IN_FLIGHT && alarm.hasCome(sentAt + SLACK.toNanos());
+        return alarm.hasCome(sentAt + SLACK.toNanos());
     }
 
     /** Whether batches wait for each other's responses. */
