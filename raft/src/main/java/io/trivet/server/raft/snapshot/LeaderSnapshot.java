@@ -1,5 +1,6 @@
 package io.trivet.server.raft.snapshot;
 
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -7,13 +8,17 @@ import com.alipay.sofa.jraft.rpc.RaftClientService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.directory.DataFiles;
+import io.trivet.server.raft.peer.FetchWindow;
+import io.trivet.server.raft.peer.FetchWindow.Piece;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
+import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,40 +26,36 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import org.apache.commons.io.function.IOConsumer;
 
 /**
- * The snapshot that the leader offers, which is read part by part. After the leader has closed it, it
- * can be read for another minute (see {@link OfferedSnapshot}). Used by one thread.
+ * The snapshot that the leader offers. It is read in pieces, of which several are in flight, also of different files.
+ * After the leader has closed it, it can be read for another minute (see {@link OfferedSnapshot}). Used by one thread,
+ * and not again after a failure.
  */
 final class LeaderSnapshot {
-    private static final int TIMEOUT_MILLIS = 10_000;
-
-    private static final int SMALLEST_PART = 64 << 10;
-
-    /**
-     * A part that occupies the link for longer is followed by a smaller one. The leader's heartbeats are queued after
-     * it, and this node would take the leader for dead.
-     */
-    private static final long LONGEST_TRANSFER = Duration.ofMillis(500).toNanos();
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Sends a request to the member that offers the snapshot. */
     @FunctionalInterface
     interface Sender {
-        Future<? extends Message> send(GetFileRequest request, int timeoutMillis);
+        CompletableFuture<Message> send(GetFileRequest request, Duration timeout);
     }
 
-    private final Scheduler scheduler;
+    private final FetchWindow window;
     private final Sender sender;
     private final long readerId;
-    private int partBytes = SMALLEST_PART;
-    private long latency = Long.MAX_VALUE;
+
+    /** The transfers with bytes that are not requested yet. */
+    private final Queue<Transfer> unrequested = new ArrayDeque<>();
 
     /** @param uri as the leader sends it, such as {@code remote://10.0.0.1:7001/42} */
     LeaderSnapshot(Scheduler scheduler, String uri, Sender sender) {
-        this.scheduler = scheduler;
+        this.window = new FetchWindow(scheduler, TIMEOUT);
         this.sender = sender;
         this.readerId = Long.parseLong(uri.substring(uri.lastIndexOf('/') + 1));
     }
@@ -65,13 +66,26 @@ final class LeaderSnapshot {
         int port = uri.lastIndexOf(':') + 1;
         Endpoint leader = new Endpoint(
                 uri.substring(host, port - 1), Integer.parseInt(uri.substring(port, uri.lastIndexOf('/'))));
-        return new LeaderSnapshot(
-                scheduler, uri, (request, timeout) -> members.getFile(leader, request, timeout, null));
+        return new LeaderSnapshot(scheduler, uri, (request, timeout) -> {
+            CompletableFuture<Message> response = new CompletableFuture<>();
+            members.getFile(leader, request, (int) timeout.toMillis(), new RpcResponseClosureAdapter<>() {
+                @Override
+                public void run(Status status) {
+                    if (status.isOk()) {
+                        response.complete(getResponse());
+                    } else {
+                        response.completeExceptionally(new RemotingException(status.getErrorMsg()));
+                    }
+                }
+            });
+            return response;
+        });
     }
 
     /** JRaft's metadata of the snapshot. */
     SnapshotMeta meta() throws IOException, RemotingException, InterruptedException {
-        GetFileResponse whole = read(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, Integer.MAX_VALUE);
+        GetFileRequest request = request(Snapshot.JRAFT_SNAPSHOT_META_FILE, 0, Integer.MAX_VALUE);
+        GetFileResponse whole = take(window.request(0, timeout -> sender.send(request, timeout)));
         return LocalSnapshotPbMeta.parseFrom(whole.getData()).getMeta();
     }
 
@@ -79,62 +93,95 @@ final class LeaderSnapshot {
     byte[] manifest() throws RemotingException, InterruptedException {
         ByteString bytes = ByteString.EMPTY;
         for (boolean isEof = false; !isEof; ) {
-            GetFileResponse part = next(CheckpointManifest.FILE_NAME, bytes.size());
-            bytes = bytes.concat(part.getData());
-            isEof = part.getEof();
+            GetFileResponse piece = take(send(CheckpointManifest.FILE_NAME, bytes.size(), window.pieceBytes()));
+            bytes = bytes.concat(piece.getData());
+            isEof = piece.getEof();
         }
         return bytes.toByteArray();
     }
 
-    /**
-     * Appends to a file what it lacks of one of the snapshot's files.
-     *
-     * @param name the file's name in the checkpoint's directory
-     * @param progress receives the length of each part that is written, and may abort the copy with an exception
-     * @throws RemotingException when the leader does not send the rest
-     * @throws IOException when the file cannot be written
-     */
-    void append(String name, Path file, IOConsumer<Long> progress)
-            throws IOException, RemotingException, InterruptedException {
-        try (FileChannel out = Disk.createFile(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            boolean isEof = false;
-            while (!isEof) {
-                GetFileResponse part = next(name, out.size());
-                for (ByteBuffer bytes = part.getData().asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
-                    out.write(bytes);
+    /** Queues the transfer of one of the snapshot's files, from an offset on. Transfers must be written in this order. */
+    Transfer queue(Part part, long offset) {
+        Transfer transfer = new Transfer(part, offset);
+        if (offset < part.bytes()) {
+            unrequested.add(transfer);
+        }
+        return transfer;
+    }
+
+    /** The rest of one file. */
+    final class Transfer {
+        private final Part part;
+        private final Queue<Piece<Message>> inFlight = new ArrayDeque<>();
+        private long requested;
+
+        private Transfer(Part part, long offset) {
+            this.part = part;
+            this.requested = offset;
+        }
+
+        Part part() {
+            return part;
+        }
+
+        /**
+         * Appends the pieces to a file in their order, so that its size tells the next attempt where to resume.
+         *
+         * @param progress receives the length of each piece that is written, and may abort the copy with an exception
+         * @throws RemotingException when the leader does not send the rest
+         * @throws IOException when the file cannot be written
+         */
+        void appendTo(Path file, IOConsumer<Long> progress)
+                throws IOException, RemotingException, InterruptedException {
+            try (FileChannel out = Disk.createFile(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+                for (fillWindow(); !inFlight.isEmpty(); fillWindow()) {
+                    ByteString piece = take(inFlight.remove()).getData();
+                    for (ByteBuffer bytes = piece.asReadOnlyByteBuffer(); bytes.hasRemaining(); ) {
+                        out.write(bytes);
+                    }
+                    progress.accept((long) piece.size());
                 }
-                progress.accept((long) part.getData().size());
-                isEof = part.getEof();
+                out.force(true);
             }
-            out.force(true);
         }
     }
 
-    private GetFileResponse next(String name, long offset) throws RemotingException, InterruptedException {
-        long begun = scheduler.nanoTime();
-        GetFileResponse part = read(DataFiles.STORE + "/" + name, offset, partBytes);
-        long took = scheduler.nanoTime() - begun;
-        latency = Math.min(latency, took);
-        if (took - latency > LONGEST_TRANSFER) {
-            partBytes = Math.max(partBytes / 2, SMALLEST_PART);
-        } else if (took - latency < LONGEST_TRANSFER / 2) {
-            partBytes = Math.min(partBytes * 2, Snapshots.PART_BYTES);
+    private void fillWindow() {
+        while (!unrequested.isEmpty()) {
+            Transfer next = unrequested.element();
+            long bytes = Math.min(window.pieceBytes(), next.part.bytes() - next.requested);
+            if (!window.hasRoom(bytes)) {
+                return;
+            }
+            next.inFlight.add(send(next.part.name(), next.requested, bytes));
+            next.requested += bytes;
+            if (next.requested == next.part.bytes()) {
+                unrequested.remove();
+            }
         }
-        return part;
     }
 
-    private GetFileResponse read(String name, long offset, long count) throws RemotingException, InterruptedException {
-        GetFileRequest request = GetFileRequest.newBuilder()
+    /** @param name a file's name in the checkpoint's directory */
+    private Piece<Message> send(String name, long offset, long bytes) {
+        GetFileRequest request = request(DataFiles.STORE + "/" + name, offset, bytes);
+        return window.request(bytes, timeout -> sender.send(request, timeout));
+    }
+
+    private GetFileRequest request(String name, long offset, long count) {
+        return GetFileRequest.newBuilder()
                 .setReaderId(readerId)
                 .setFilename(name)
                 .setOffset(offset)
                 .setCount(count)
                 .setReadPartly(true)
                 .build();
+    }
+
+    private static GetFileResponse take(Piece<Message> piece) throws RemotingException, InterruptedException {
         try {
-            Message response = sender.send(request, TIMEOUT_MILLIS).get();
-            if (response instanceof GetFileResponse part) {
-                return part;
+            Message response = piece.take();
+            if (response instanceof GetFileResponse data) {
+                return data;
             }
             throw new RemotingException(((ErrorResponse) response).getErrorMsg());
         } catch (ExecutionException e) {

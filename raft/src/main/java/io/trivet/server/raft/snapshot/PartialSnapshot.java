@@ -7,6 +7,7 @@ import io.trivet.server.directory.CopyMarker;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.snapshot.DownloadGate.NoSpaceException;
+import io.trivet.server.raft.snapshot.LeaderSnapshot.Transfer;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import io.trivet.statemachine.checkpoint.CheckpointManifest.Part;
 import io.trivet.statemachine.command.CorruptException;
@@ -87,10 +88,7 @@ final class PartialSnapshot {
             missingFiles = missing.size();
             gate.requireSpace(loading, missingFiles);
             Disk.replace(directory.resolve(CheckpointManifest.FILE_NAME), manifestBytes);
-            for (Part part : missing) {
-                receive(part, leader);
-                missingFiles--;
-            }
+            receive(missing, leader);
         } catch (IOException e) {
             gate.requireSpace(loading, missingFiles); // another program may have filled the disk since the last part
             throw e;
@@ -131,33 +129,46 @@ final class PartialSnapshot {
     }
 
     /**
-     * Receives what is missing of a file, and keeps it only if its digest matches. Otherwise it is requested again from
-     * its beginning, which makes the leader verify its own copy. If it arrived in several attempts, its beginning may
-     * also have been lost in a power failure.
+     * Receives what is missing of some files, and keeps each only if its digest matches. Otherwise it is requested again
+     * from its beginning, which makes the leader verify its own copy. If it arrived in several attempts, its beginning
+     * may also have been lost in a power failure.
      *
-     * @throws CorruptException when it is wrong again
+     * @throws CorruptException when a file is wrong again
      */
-    private void receive(Part part, LeaderSnapshot leader) throws IOException, RemotingException, InterruptedException {
-        Path begun = unfinished(file(part));
-        try {
-            receiveVerified(part, leader, begun);
-        } catch (CorruptException e) {
-            LOG.debug("{} is asked for again", part.name(), e);
-            receiveVerified(part, leader, begun);
+    private void receive(List<Part> parts, LeaderSnapshot leader)
+            throws IOException, RemotingException, InterruptedException {
+        List<Transfer> first = new ArrayList<>();
+        for (Part part : parts) {
+            Path begun = unfinished(file(part));
+            first.add(leader.queue(part, Disk.exists(begun) ? Files.size(begun) : 0));
         }
-        Disk.rename(begun, file(part));
+        List<Transfer> repeated = new ArrayList<>();
+        for (Transfer transfer : first) {
+            try {
+                receiveVerified(transfer);
+            } catch (CorruptException e) {
+                LOG.debug("{} is asked for again", transfer.part().name(), e);
+                repeated.add(leader.queue(transfer.part(), 0));
+            }
+        }
+        for (Transfer transfer : repeated) {
+            receiveVerified(transfer);
+        }
     }
 
-    private void receiveVerified(Part part, LeaderSnapshot leader, Path file)
-            throws IOException, RemotingException, InterruptedException {
-        leader.append(part.name(), file, this::arrived);
+    private void receiveVerified(Transfer transfer) throws IOException, RemotingException, InterruptedException {
+        Part part = transfer.part();
+        Path begun = unfinished(file(part));
+        transfer.appendTo(begun, this::arrived);
         try {
-            part.verify(file);
+            part.verify(begun);
         } catch (CorruptException e) {
-            loading = loading.plus(-Files.size(file));
-            Files.delete(file);
+            loading = loading.plus(-Files.size(begun));
+            Files.delete(begun);
             throw e;
         }
+        Disk.rename(begun, file(part));
+        missingFiles--;
     }
 
     private void arrived(long bytes) throws NoSpaceException {

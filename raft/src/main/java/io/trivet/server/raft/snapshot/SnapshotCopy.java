@@ -15,7 +15,6 @@ import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,8 +67,8 @@ public final class SnapshotCopy {
      */
     public @Nullable StoredSnapshot receive(Address member, String uri, @Nullable StoredSnapshot last)
             throws IOException, AbortedException, InterruptedException {
-        LeaderSnapshot offered = new LeaderSnapshot(
-                scheduler, uri, (request, timeout) -> transport.getFile(member, request, Duration.ofMillis(timeout)));
+        LeaderSnapshot offered =
+                new LeaderSnapshot(scheduler, uri, (request, timeout) -> transport.getFile(member, request, timeout));
         Path before = DataFiles.snapshot(snapshots, DataFiles.newestSnapshot(snapshots));
 
         try {

@@ -1,20 +1,22 @@
 package io.trivet.server.raft.snapshot;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
-import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.rpc.RaftClientService;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
-import com.alipay.sofa.jraft.rpc.impl.FutureImpl;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.storage.FileService;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotCopier;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -25,6 +27,7 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.peer.LoadingProgress;
+import io.trivet.server.raft.peer.PlayedLink;
 import io.trivet.server.raft.storage.DiskHealth;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
@@ -43,9 +46,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +73,7 @@ class SnapshotDownloadTest {
     private final RaftClientService members = (RaftClientService) Proxy.newProxyInstance(
             RaftClientService.class.getClassLoader(),
             new Class<?>[] {RaftClientService.class},
-            (proxy, method, arguments) -> send((GetFileRequest) arguments[1]));
+            (proxy, method, arguments) -> getFile(arguments));
     private long allowed = UNLIMITED;
     private final ManualScheduler clock = new ManualScheduler();
     private long sent;
@@ -89,8 +95,41 @@ class SnapshotDownloadTest {
         followersStore =
                 Store.open(folder.resolve("followers-store"), "test", new StoreOptions(1 << 20, 1 << 20, 1 << 20));
         gate = new DownloadGate(
-                (loading, files) -> loading.totalBytes() - loading.loadedBytes() > freeBytes ? "full" : "",
+                (now, files) -> {
+                    loading = now;
+                    return now.totalBytes() - now.loadedBytes() > freeBytes ? "full" : "";
+                },
                 followersStore::appliedIndex);
+    }
+
+    @Test
+    void when_theLeaderIsFar_then_piecesOfSeveralFilesAreInFlight_andAreWrittenInOrder() throws Exception {
+        try (Leader leader = new Leader("n1")) {
+            leader.write(6);
+            SnapshotReader snapshot = leader.save();
+            PlayedLink link = new PlayedLink(clock, Duration.ofMillis(60), 1_000_000_000);
+            List<String> inFlight = new ArrayList<>();
+            Set<List<String>> seen = new HashSet<>();
+            LeaderSnapshot far = new LeaderSnapshot(clock, snapshot.generateURIForCopy(), (request, timeout) -> {
+                Message piece = assertDoesNotThrow(() -> send(request));
+                inFlight.add(request.getFilename());
+                seen.add(List.copyOf(inFlight));
+                CompletableFuture<Message> response = link.never();
+                long millis = request.getOffset() == 0 ? 70 : 60; // so the second piece of a file passes the first
+                clock.at(clock.nanoTime() + Duration.ofMillis(millis).toNanos(), () -> {
+                    inFlight.remove(request.getFilename());
+                    response.complete(piece);
+                });
+                return response;
+            });
+
+            Path copy = new PartialSnapshot(clock, received(), gate).receive(far, far.meta(), OwnSnapshot.NONE);
+
+            CheckpointManifest manifest = CheckpointManifest.verify(DataFiles.checkpoint(copy));
+            assertEquals(manifest.partBytes(), sent);
+            assertTrue(seen.stream().anyMatch(files -> Set.copyOf(files).size() > 2), seen::toString);
+            assertTrue(seen.stream().anyMatch(files -> Set.copyOf(files).size() < files.size()), seen::toString);
+        }
     }
 
     @Test
@@ -188,6 +227,7 @@ class SnapshotDownloadTest {
             assertEquals(RaftError.EBUSY, copy(snapshot).getRaftError());
             assertTrue(sent < size - (1 << 20), () -> sent + " bytes were sent of " + size);
             whileSending = () -> freeBytes = UNLIMITED;
+            sent = loading.loadedBytes(); // the pieces in flight were dropped
             requireSame(snapshot, copy(snapshot));
             assertEquals(size, sent);
         }
@@ -469,24 +509,37 @@ class SnapshotDownloadTest {
         assertFalse(Files.exists(received()));
     }
 
-    /** Answers a request, until enough was sent. Counts the bytes of the store's files. */
-    private FutureImpl<Message> send(GetFileRequest request) throws InterruptedException {
+    @SuppressWarnings("unchecked") // the arguments of RaftClientService.getFile
+    private Object getFile(Object[] arguments) throws InterruptedException {
+        RpcResponseClosure<GetFileResponse> done = (RpcResponseClosure<GetFileResponse>) arguments[3];
+        if (send((GetFileRequest) arguments[1]) instanceof GetFileResponse piece) {
+            done.setResponse(piece);
+            done.run(Status.OK());
+        } else {
+            done.run(new Status(RaftError.EINTERNAL, "the connection was lost"));
+        }
+        return null;
+    }
+
+    /** Responds to a request, until enough was sent. Counts the bytes of the store's files. */
+    private Message send(GetFileRequest request) throws InterruptedException {
         sending.await();
         whileSending.run();
-        FutureImpl<Message> answer = new FutureImpl<>();
-        if (sent >= allowed || !maySend.test(request)) {
-            answer.failure(new RemotingException("the connection was lost"));
-            return answer;
+        Message message = sent >= allowed || !maySend.test(request)
+                ? ErrorResponse.getDefaultInstance()
+                : FileService.getInstance().handleGetFile(request, null);
+        if (!(message instanceof GetFileResponse whole)) {
+            return message;
         }
-        Message message = FileService.getInstance().handleGetFile(request, null);
+        int bytes = (int) Math.min(whole.getData().size(), request.getCount()); // as GetFileProcessor
         if (request.getFilename().startsWith(DataFiles.STORE)
                 && !request.getFilename().endsWith(CheckpointManifest.FILE_NAME)) {
-            sent += ((GetFileResponse) message).getData().size();
-            loading =
-                    partial.loading().plus(((GetFileResponse) message).getData().size());
+            sent += bytes;
         }
-        answer.setResult(message);
-        return answer;
+        return whole.toBuilder()
+                .setData(whole.getData().substring(0, bytes))
+                .setEof(whole.getEof() && bytes == whole.getData().size())
+                .build();
     }
 
     /** A node with a store and its snapshots. */
