@@ -5,6 +5,7 @@ import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.DataDirectory;
+import io.trivet.server.raft.peer.FetchWindow;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.PeerRequest.Kind;
 import io.trivet.server.raft.peer.PeerTransport;
@@ -70,10 +71,13 @@ final class Donors {
                 .received();
     }
 
-    /** Reads a member's log like {@link RecordSource#read(long, int)}; empty if the member does not respond. */
-    List<byte[]> readLog(Address of, long from) {
-        byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(from).array();
-        return ask(of, new Question<>(Kind.READ_LOG, index, Donors::records), List.of());
+    /** A member's log, for a copy that ends at an index. */
+    DonorLog log(Address of, long lastIndex) {
+        return new DonorLog(new FetchWindow(scheduler, TIMEOUT), lastIndex, (from, timeout) -> {
+            byte[] index = ByteBuffer.allocate(Long.BYTES).putLong(from).array();
+            return transport.ask(
+                    of, new Question<>(Kind.READ_LOG, index, Donors::records), Deadline.after(timeout, scheduler));
+        });
     }
 
     private static List<byte[]> records(byte[] body) {
@@ -82,13 +86,10 @@ final class Donors {
 
     /** The URI of a member's snapshot; empty when it has none, or does not respond. */
     String offerSnapshot(Address of) {
-        return ask(of, new Question<>(Kind.OFFER_SNAPSHOT, body -> new String(body, StandardCharsets.UTF_8)), "");
-    }
-
-    private <T> T ask(Address member, Question<T> question, T otherwise) {
+        Question<String> offer = new Question<>(Kind.OFFER_SNAPSHOT, body -> new String(body, StandardCharsets.UTF_8));
         return transport
-                .ask(member, question, Deadline.after(TIMEOUT, scheduler))
-                .exceptionally(failure -> otherwise)
+                .ask(of, offer, Deadline.after(TIMEOUT, scheduler))
+                .exceptionally(failure -> "")
                 .join();
     }
 }

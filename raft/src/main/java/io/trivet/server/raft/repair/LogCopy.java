@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.commons.io.function.IOFunction;
 
 /**
  * Writes the log between a snapshot and the entry at which a repair's plan ends, from all logs that have a part of it. Two logs with the
@@ -20,10 +19,15 @@ import org.apache.commons.io.function.IOFunction;
 final class LogCopy {
     /**
      * @param id the id of the member whose log it is
-     * @param log reads its records from an index on, like {@link RecordSource#read(long, int)}
      * @param committedIndex the index up to which the log is known to have the committed entries
      */
-    record Source(String id, IOFunction<Long, List<byte[]>> log, long committedIndex) {}
+    record Source(String id, Reader log, long committedIndex) {}
+
+    /** Reads a log's records from an index on, like {@link RecordSource#read(long, int)}. */
+    @FunctionalInterface
+    interface Reader {
+        List<byte[]> read(long from) throws IOException, InterruptedException;
+    }
 
     private final List<Source> sources;
     private final EntryId last;
@@ -46,7 +50,7 @@ final class LogCopy {
      * @param base the last entry of the snapshot, which is committed; index 0 for none
      * @return whether the log is complete. It is empty if the snapshot reaches the last entry
      */
-    boolean write(NewRaftDirectory directory, EntryId base) throws IOException {
+    boolean write(NewRaftDirectory directory, EntryId base) throws IOException, InterruptedException {
         used.clear();
         List<Copy> next = base.index() >= last.index() ? List.of() : after(base, true);
         if (next.isEmpty() && base.index() < last.index()) {
@@ -69,11 +73,11 @@ final class LogCopy {
     }
 
     /** The next entries, from the first source that has any. A log may have compacted the base, and then begins after it. */
-    private List<Copy> after(EntryId at, boolean isBase) throws IOException {
+    private List<Copy> after(EntryId at, boolean isBase) throws IOException, InterruptedException {
         for (Source source : sources) {
             boolean followsBase = isBase && source.committedIndex() >= at.index();
             long from = followsBase ? at.index() + 1 : at.index();
-            List<Copy> entries = decode(source.log().apply(from), from);
+            List<Copy> entries = decode(source.log().read(from), from);
             if (followsBase && !entries.isEmpty() && entries.get(0).id().term() >= at.term()) {
                 used.add(source.id());
                 return entries;

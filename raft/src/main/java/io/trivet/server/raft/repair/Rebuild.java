@@ -204,7 +204,7 @@ public final class Rebuild implements Closeable {
                         report.getKey().equals(plan.source()) ? 0 : sources.size(),
                         new LogCopy.Source(
                                 report.getValue().id(),
-                                from -> donors.readLog(report.getKey(), from),
+                                donors.log(report.getKey(), plan.last().index())::read,
                                 report.getValue().committedIndex())));
         Collections.rotate(sources, -failedSteps);
         return sources;

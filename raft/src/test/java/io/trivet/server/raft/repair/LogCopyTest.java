@@ -8,7 +8,6 @@ import io.trivet.server.log.SegmentedLog;
 import io.trivet.server.raft.node.EntryId;
 import io.trivet.server.raft.storage.EntryCodec;
 import io.trivet.server.raft.storage.NewRaftDirectory;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,7 @@ class LogCopyTest {
     }
 
     /** Null if the copy is not complete. */
-    private String copy(EntryId base, EntryId last, EntryId applied, LogCopy.Source... sources) throws IOException {
+    private String copy(EntryId base, EntryId last, EntryId applied, LogCopy.Source... sources) throws Exception {
         if (!new LogCopy(List.of(sources), last, applied).write(new NewRaftDirectory(folder), base)) {
             return null;
         }
@@ -47,36 +46,36 @@ class LogCopyTest {
     }
 
     @Test
-    void when_twoLogsHaveHolesInDifferentPlaces_then_theyMakeAWholeOne() throws IOException {
+    void when_twoLogsHaveHolesInDifferentPlaces_then_theyMakeAWholeOne() throws Exception {
         assertEquals(
                 "11222333", copy(NONE, new EntryId(8, 3), NONE, log("11.22333", 0), log("112223.3", 0), log("1", 0)));
     }
 
     @Test
-    void when_noLogHasAnEntry_then_thereIsNoCopy() throws IOException {
+    void when_noLogHasAnEntry_then_thereIsNoCopy() throws Exception {
         assertNull(copy(NONE, new EntryId(5, 2), NONE, log("11.22", 0), log("11.22", 0)));
     }
 
     @Test
-    void when_onlyAReplacedEntryFitsTheHole_then_itIsNotTaken() throws IOException {
+    void when_onlyAReplacedEntryFitsTheHole_then_itIsNotTaken() throws Exception {
         assertNull(copy(NONE, new EntryId(5, 3), NONE, log("11.33", 0), log("1122", 0)));
         assertNull(copy(NONE, new EntryId(5, 3), NONE, log("11.33", 0), log("11222", 0)));
     }
 
     @Test
-    void when_aLogBeginsAfterTheSnapshot_then_itMustKnowThatAsCommitted() throws IOException {
+    void when_aLogBeginsAfterTheSnapshot_then_itMustKnowThatAsCommitted() throws Exception {
         assertEquals("...23", copy(new EntryId(3, 2), new EntryId(5, 3), NONE, log("...23", 3)));
         assertNull(copy(new EntryId(3, 2), new EntryId(5, 3), NONE, log("...23", 2)));
         assertNull(copy(new EntryId(3, 2), new EntryId(5, 1), NONE, log("11111", 2)));
     }
 
     @Test
-    void when_theSnapshotReachesTheLastEntry_then_theLogIsEmpty() throws IOException {
+    void when_theSnapshotReachesTheLastEntry_then_theLogIsEmpty() throws Exception {
         assertEquals("......", copy(new EntryId(6, 3), new EntryId(5, 3), NONE));
     }
 
     @Test
-    void when_theOthersHaveAnotherEntryThanThisNodeHasApplied_then_thereIsNoCopy() throws IOException {
+    void when_theOthersHaveAnotherEntryThanThisNodeHasApplied_then_thereIsNoCopy() throws Exception {
         assertNull(copy(NONE, new EntryId(4, 3), new EntryId(3, 2), log("1133", 4)));
     }
 }
