@@ -28,8 +28,9 @@ final class ReadRound implements ReadBarrier.Round {
     private final ReadBarrier.Round leaderRound;
     private final BooleanSupplier stopped;
     private final long leaderTimeoutNanos;
-    private volatile long leaderSeenAt;
     private final Set<CompletableFuture<Result>> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean hadLeader;
+    private volatile long leaderlessSince;
 
     /**
      * @param stopped whether this node must not serve reads any more
@@ -50,7 +51,7 @@ final class ReadRound implements ReadBarrier.Round {
         this.leaderRound = leaderRound;
         this.stopped = stopped;
         this.leaderTimeoutNanos = leaderTimeout.toNanos();
-        this.leaderSeenAt = scheduler.nanoTime();
+        this.leaderlessSince = scheduler.nanoTime();
     }
 
     @Override
@@ -70,7 +71,7 @@ final class ReadRound implements ReadBarrier.Round {
             round.complete(withoutLeader());
             return;
         }
-        leaderSeenAt = scheduler.nanoTime();
+        hadLeader = true;
         if (!node.isLeader()) {
             followerRound.start(known, round::complete);
         } else {
@@ -85,7 +86,12 @@ final class ReadRound implements ReadBarrier.Round {
         List.copyOf(running).forEach(round -> round.complete(Result.RETRY));
     }
 
-    private Result withoutLeader() {
-        return scheduler.nanoTime() - leaderSeenAt < leaderTimeoutNanos ? Result.RETRY : Result.NO_LEADER;
+    /** The wait begins with the first round that finds no leader: the one before may have waited for a leader that hangs. */
+    private synchronized Result withoutLeader() {
+        if (hadLeader) {
+            hadLeader = false;
+            leaderlessSince = scheduler.nanoTime();
+        }
+        return scheduler.nanoTime() - leaderlessSince < leaderTimeoutNanos ? Result.RETRY : Result.NO_LEADER;
     }
 }

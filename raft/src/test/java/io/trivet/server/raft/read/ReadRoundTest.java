@@ -69,6 +69,19 @@ class ReadRoundTest {
     }
 
     @Test
+    void when_aRoundHasWaitedForALeaderThatHangs_then_readsStillWaitForTheElection() {
+        ReadRound round = round(Duration.ofSeconds(1));
+        followers = Result.RETRY;
+        duringQuestion = () -> clock.advance(Duration.ofSeconds(1));
+        round.start(results::add);
+        node.leader = null;
+        round.start(results::add);
+        clock.advance(Duration.ofSeconds(1));
+        round.start(results::add);
+        assertEquals(List.of(Result.RETRY, Result.RETRY, Result.NO_LEADER), results);
+    }
+
+    @Test
     void when_nodeStopsOrStoreFails_then_nothingIsServed() {
         duringQuestion = () -> stopped = true;
         assertEquals(Result.STOPPING, run(Duration.ZERO));
