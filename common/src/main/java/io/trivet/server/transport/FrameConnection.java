@@ -61,6 +61,9 @@ final class FrameConnection {
         /** The side that opened the connection has named this protocol. Called on the connection's I/O thread. */
         default void identified() {}
 
+        /** A part of a message has arrived. Called on the connection's I/O thread. */
+        default void receiving() {}
+
         /** A message has arrived. Called on the connection's I/O thread. */
         void received(long call, Message message);
 
@@ -318,6 +321,9 @@ final class FrameConnection {
                 // until there is no whole frame left
             }
             in.compact();
+            if (body != null) {
+                receiver.receiving();
+            }
         }
         return read;
     }

@@ -34,6 +34,9 @@ public final class Listener implements AutoCloseable {
         /** The connection has TLS, and a peer with this certificate. Called before the first message, on an I/O thread. */
         default void encrypted(String host, CertificateNames peer) {}
 
+        /** A part of a message has arrived. Called on an I/O thread. */
+        default void receiving() {}
+
         /**
          * Handles a message on an I/O thread, which must not be blocked.
          *
@@ -209,6 +212,11 @@ public final class Listener implements AutoCloseable {
         @Override
         public void identified() {
             strangers.remove(accepted);
+        }
+
+        @Override
+        public void receiving() {
+            handler.receiving();
         }
 
         @Override

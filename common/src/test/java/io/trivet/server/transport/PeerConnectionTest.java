@@ -167,6 +167,28 @@ class PeerConnectionTest {
     }
 
     @Test
+    void when_aMessageArrivesInParts_then_itsHandlerKnowsBeforeItIsWhole() throws Exception {
+        listener.close();
+        port = FreePorts.one();
+        listener =
+                Listener.start(SystemScheduler.INSTANCE, threads, "127.0.0.1", port, tls, () -> new Listener.Handler() {
+                    private int parts;
+
+                    @Override
+                    public void receiving() {
+                        parts++;
+                    }
+
+                    @Override
+                    public void received(Message message, Consumer<Message> response) {
+                        response.accept(new Message(parts > 0 ? 2 : 1, new byte[0]));
+                    }
+                });
+        connection = connections.to("127.0.0.1", port, () -> {}, () -> {});
+        assertEquals(2, ask(new Message(1, new byte[1 << 20]), LONG).join().type());
+    }
+
+    @Test
     void when_aMessageNeedsNoAnswer_then_itArrivesInItsTurn_butOpensNoConnection() throws Exception {
         connection.sendOneWay(new Message(2, new byte[0]));
         connect();

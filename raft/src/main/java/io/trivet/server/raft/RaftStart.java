@@ -242,7 +242,7 @@ public final class RaftStart {
                 restartCheck,
                 local.fatal()));
         elections = local.opened(
-                new Elections(config.raft(), context, node.voter(storage, leader), leader, progress, rounds));
+                new Elections(config.raft(), context, node.voter(storage, leader), network, progress, rounds));
         listen();
     }
 

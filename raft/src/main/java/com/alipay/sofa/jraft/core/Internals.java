@@ -115,6 +115,21 @@ public final class Internals {
         }
     }
 
+    /**
+     * Makes a follower in a term forget its leader, and restarts its election timer. JRaft's own timer would forget it only
+     * together with a pre-vote.
+     */
+    public static void forgetLeader(NodeImpl node, long term) {
+        node.writeLock.lock();
+        try {
+            if (node.getNodeState() == State.STATE_FOLLOWER) {
+                node.increaseTermTo(term, new Status(RaftError.ERAFTTIMEDOUT, "Lost connection from leader."));
+            }
+        } finally {
+            node.writeLock.unlock();
+        }
+    }
+
     /** Like {@link NodeImpl#addPeer}, which would also carry out what a leader has decided in an earlier term. */
     public static void addPeerInTerm(NodeImpl node, long term, PeerId peer, Closure done) {
         node.writeLock.lock();
@@ -160,8 +175,7 @@ public final class Internals {
      *
      * <ul>
      *   <li>A learner's election timer is never started, even if it becomes a voter later. Such a node would never
-     *       start an election. A learner's timer does no harm: it only makes the node forget a leader that has fallen
-     *       silent.
+     *       start an election. A learner's timer does no harm: it asks for no votes.
      *   <li>If the newest configuration has a single voter, every node treats its whole log as committed: a learner
      *       too, and both voters while one is leaving. Then it would apply nothing until the next entry comes.
      * </ul>

@@ -13,13 +13,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elects a leader before the election timeout has passed: when the old leader's process has exited, and when members
- * start while there is no leader. This node asks the other voters whether they would vote for it (a pre-vote; Ongaro's
- * dissertation, 9.6), and begins an election when a quorum would. Voters that are in contact with a leader refuse, so a
- * node that alone has lost its connection, or was restarted alone, disturbs no leader.
+ * Elects a leader as soon as one is missing: when the old leader's process has exited, when it has been silent for an
+ * election timeout, and when members start while there is no leader. This node asks the other voters whether they would
+ * vote for it (a pre-vote; Ongaro's dissertation, 9.6), and begins an election when a quorum would. It keeps asking, as they
+ * may notice later. Voters that follow a leader refuse, so a node that alone has lost its connection, or was restarted alone,
+ * disturbs no leader.
  *
- * <p>Raft is safe whenever an election begins, and the election itself is JRaft's. If none comes of this, the election
- * timeout decides. Everything but {@link #grants} runs on the timer's thread.
+ * <p>Raft is safe whenever an election begins, and the election itself is JRaft's. If none comes of this, JRaft's timer
+ * starts the next ones, at random times. Everything but {@link #grants} runs on the timer's thread.
  */
 final class EarlyElection {
     private static final long FIRST_PAUSE = Duration.ofMillis(10).toNanos();
@@ -46,7 +47,7 @@ final class EarlyElection {
     /**
      * A period without a leader.
      *
-     * @param former the leader whose process has exited; null if this node knows of none
+     * @param former the leader that has exited or is silent; null if this node knows of none
      * @param term the term that this node was in
      * @param since when it was noticed, by the monotonic clock
      */
@@ -84,6 +85,17 @@ final class EarlyElection {
         Address leader = voter.leader();
         if (leader != null && !leader.equals(voter.self())) {
             pollExit(new MissingLeader(leader, voter.term(), scheduler.nanoTime()));
+        }
+    }
+
+    /** Called when no leader has sent anything for an election timeout. */
+    void leaderSilent() {
+        long term = voter.term();
+        Address leader = voter.leader();
+        if (leader != null && !leader.equals(voter.self()) && !voter.hasLeaderContact()) {
+            // First, as JRaft grants any number of pre-votes once it has no leader.
+            begin(new MissingLeader(leader, term, scheduler.nanoTime()));
+            voter.forgetLeader(term);
         }
     }
 
@@ -139,7 +151,7 @@ final class EarlyElection {
     private void ask(MissingLeader missing, long term, EntryId last, Voters voters) {
         Ballot ballot = new Ballot(voters, new HashSet<>(Set.of(voter.self())));
         for (Address other : voters.all()) {
-            if (!other.equals(voter.self()) && !other.equals(missing.former())) {
+            if (!other.equals(voter.self())) { // the former leader too, which is also silent after it has stepped down
                 voter.ask(
                         other,
                         term,
@@ -165,7 +177,7 @@ final class EarlyElection {
 
     /**
      * Whether to grant another voter's pre-vote. JRaft refuses it if it has had a message from the leader within an
-     * election timeout, and otherwise supports any number of candidates.
+     * election timeout, and otherwise supports any number of candidates, even if this node has only been paused.
      *
      * @param granted JRaft's decision
      */
@@ -175,18 +187,22 @@ final class EarlyElection {
             voter.connect(candidate);
             return false;
         }
+        MissingLeader noticed = current;
+        MissingLeader missing = noticed != null && isOpen(noticed) ? noticed : null;
+        if (missing == null && voter.leader() != null) {
+            return false;
+        }
         long term = voter.term();
         EntryId own = voter.lastEntry();
         if (own == null || request.term() <= term) {
             return granted;
         }
         EntryId last = request.last();
-        MissingLeader missing = current;
-        if (missing != null && isOpen(missing)) {
+        if (missing != null) {
             return (granted || (missing.former() != null && own.index() > 0))
                     && supported.supports(candidate, term, last, own);
         }
-        if (last.compareTo(own) < 0 && voter.leader() == null && !voter.hasLeaderContact()) {
+        if (last.compareTo(own) < 0 && !voter.hasLeaderContact()) {
             timer.after(0, this::started); // the candidate cannot win, but this node can
         }
         return granted;

@@ -9,6 +9,7 @@ import io.trivet.server.raft.node.PreVote;
 import io.trivet.server.raft.node.PreVoteRules;
 import io.trivet.server.raft.node.Voter;
 import io.trivet.server.raft.peer.LeaderConnection;
+import io.trivet.server.raft.peer.MemberNetwork;
 import io.trivet.server.raft.read.AppliedProgress;
 import io.trivet.server.raft.status.RaftContext;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts an early election when this node starts, and when the connection from the leader shows that its process has
- * exited. Has a thread of its own, as JRaft's lock and connecting may block it.
+ * Starts an early election when this node starts, and when the connection from the leader shows that it has exited or is
+ * silent. Has a thread of its own, as JRaft's lock and connecting may block it.
  */
 public final class Elections implements PreVoteRules, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -34,21 +35,29 @@ public final class Elections implements PreVoteRules, AutoCloseable {
             NodeConfig.Raft config,
             RaftContext context,
             Voter voter,
-            LeaderConnection connection,
+            MemberNetwork network,
             AppliedProgress progress,
             Supplier<Deadline> rounds) {
         this.context = context;
         this.voter = voter;
         this.contact = new ContactCheck(context, voter, progress, rounds, config.maxStalenessForServing());
         this.thread = context.scheduler().timer("trivet-election");
+        long timeout = config.electionTimeout().toNanos();
         this.election = new EarlyElection(
                 voter,
                 this::hasExited,
                 new SupportedCandidate(voter.self(), context.scheduler()),
-                config.electionTimeout().toNanos(),
+                timeout,
                 this::after,
                 context.scheduler());
+        LeaderConnection connection = network.leaderConnection();
         connection.onLost(() -> after(0, election::connectionLost));
+        Runnable timedOut = () -> {
+            connection.timedOut();
+            after(0, election::leaderSilent);
+        };
+        new SilenceTimer(timeout, context.scheduler(), network::onRequestThread, connection::lastContactAt, timedOut)
+                .start();
         thread.every(INTERVAL, this::connect);
         thread.every(INTERVAL, this::campaignWhileLeaving);
     }

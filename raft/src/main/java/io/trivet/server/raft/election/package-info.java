@@ -1,5 +1,5 @@
 /**
- * Elects a leader before the election timeout has passed: at the start, and once the old leader's process has exited.
+ * Elects a leader as soon as one is missing: at the start, and once the old one has exited or been silent for an election timeout.
  */
 @NullMarked
 package io.trivet.server.raft.election;

@@ -11,9 +11,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,25 +30,23 @@ final class ElectionTimer implements Timer {
     private static final long LONGEST_PAUSE = Duration.ofMillis(500).toNanos();
 
     private final ScheduledThreadPoolExecutor thread;
+    private final BooleanSupplier isHeld;
 
     /**
      * @param name the name of the timer's thread
      * @param started the thread waits for it before its first task
-     * @param isHeld no task runs while it is true
+     * @param isHeld a task that is due while it is true waits for its delay again
      */
     ElectionTimer(String name, CompletableFuture<?> started, BooleanSupplier isHeld) {
+        this.isHeld = isHeld;
         thread = new ScheduledThreadPoolExecutor(1, Threads.named(name)) {
             @Override
             protected void beforeExecute(Thread current, Runnable task) {
                 started.join();
-                while (isHeld.getAsBoolean() && !isShutdown()) {
-                    LockSupport.parkNanos(LONGEST_PAUSE);
-                }
                 pauseIfLate(-((Delayed) task).getDelay(TimeUnit.NANOSECONDS));
             }
         };
         thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     private static void pauseIfLate(long nanos) {
@@ -66,7 +62,7 @@ final class ElectionTimer implements Timer {
     @Override
     public Timeout newTimeout(TimerTask task, long delay, TimeUnit unit) {
         Scheduled timeout = new Scheduled(task);
-        timeout.future = thread.schedule(timeout, delay, unit);
+        timeout.future.complete(thread.scheduleWithFixedDelay(timeout, delay, Math.max(1, delay), unit));
         return timeout;
     }
 
@@ -79,7 +75,8 @@ final class ElectionTimer implements Timer {
 
     private final class Scheduled implements Timeout, Runnable {
         private final TimerTask task;
-        private volatile @Nullable ScheduledFuture<?> future;
+        private final CompletableFuture<ScheduledFuture<?>> future = new CompletableFuture<>();
+        private volatile boolean isExpired;
 
         Scheduled(TimerTask task) {
             this.task = task;
@@ -88,7 +85,10 @@ final class ElectionTimer implements Timer {
         @Override
         public void run() {
             try {
-                task.run(this);
+                if (!isHeld.getAsBoolean() && cancel()) {
+                    isExpired = true;
+                    task.run(this);
+                }
             } catch (Exception e) {
                 LOG.error("an election's timer failed", e);
             }
@@ -96,20 +96,17 @@ final class ElectionTimer implements Timer {
 
         @Override
         public boolean cancel() {
-            ScheduledFuture<?> scheduled = future;
-            return scheduled != null && scheduled.cancel(false);
+            return future.join().cancel(false);
         }
 
         @Override
         public boolean isCancelled() {
-            ScheduledFuture<?> scheduled = future;
-            return scheduled != null && scheduled.isCancelled();
+            return future.join().isCancelled() && !isExpired;
         }
 
         @Override
         public boolean isExpired() {
-            ScheduledFuture<?> scheduled = future;
-            return scheduled != null && scheduled.isDone() && !scheduled.isCancelled();
+            return isExpired;
         }
 
         @Override

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Supplies JRaft's three election timers: a follower starts an election when its leader is silent, a candidate starts
+ * Supplies JRaft's three election timers: a follower starts an election while it has no leader, a candidate starts
  * another when it gets no quorum, and a leader steps down when no quorum responds. JRaft finds this class through
  * {@code META-INF/services}.
  */

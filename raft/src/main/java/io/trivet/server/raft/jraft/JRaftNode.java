@@ -2,6 +2,7 @@ package io.trivet.server.raft.jraft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
@@ -83,7 +84,8 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
         RaftGroupService group =
                 new RaftGroupService(groupId, PeerIds.of(config.self().raft()), options, parts.server(), true);
         try {
-            if (!(ElectionTimers.heldDuring(holdsElections, () -> group.start(false)) instanceof NodeImpl node)) {
+            BooleanSupplier isHeld = () -> holdsElections.getAsBoolean() || isFollowing(group.getRaftNode());
+            if (!(ElectionTimers.heldDuring(isHeld, () -> group.start(false)) instanceof NodeImpl node)) {
                 throw new IllegalStateException("its log or its vote cannot be opened");
             }
             Internals.completeStart(node);
@@ -94,6 +96,15 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
             stop(group, parts);
             throw e;
         }
+    }
+
+    /** While a node follows a leader, {@link Voter#forgetLeader} decides when that has been silent for too long. */
+    private static boolean isFollowing(@Nullable Node node) {
+        if (node == null) {
+            return false;
+        }
+        PeerId leader = node.getLeaderId();
+        return leader != null && !leader.equals(node.getNodeId().getPeerId());
     }
 
     /** A view of this node for elections. */

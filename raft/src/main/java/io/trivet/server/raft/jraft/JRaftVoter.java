@@ -104,6 +104,11 @@ record JRaftVoter(NodeImpl node, JRaftNode adapter, RaftStorage storage, LeaderC
         });
     }
 
+    @Override
+    public void forgetLeader(long term) {
+        Internals.forgetLeader(node, term);
+    }
+
     /** Simulates a leadership transfer: JRaft has no other way to start an election before its timeout. */
     @Override
     public void elect(long term) {

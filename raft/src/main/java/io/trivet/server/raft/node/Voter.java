@@ -11,7 +11,7 @@ public interface Voter {
     /** The leader that this node follows, or itself; null for none. */
     @Nullable Address leader();
 
-    /** Whether a leader has sent something since the connection from the last one was closed. Never waits. */
+    /** Whether a leader has sent something since the connection from the last one was closed or timed out. Never waits. */
     boolean hasLeaderContact();
 
     /** Whether the leader was sending a snapshot: then the voters known here may be outdated. Never waits. */
@@ -43,6 +43,9 @@ public interface Voter {
      * @param onResponse receives the response, if there is one, on any thread
      */
     void ask(Address other, long term, EntryId last, Consumer<PreVote.Response> onResponse);
+
+    /** Stops following the leader of a term, until its next message. Does nothing if this node is no follower in that term. */
+    void forgetLeader(long term);
 
     /** Begins an election if this node is still a follower in that term. */
     void elect(long term);

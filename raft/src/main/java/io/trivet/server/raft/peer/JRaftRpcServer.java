@@ -157,6 +157,11 @@ final class JRaftRpcServer implements RpcServer {
         }
 
         @Override
+        public void receiving() {
+            leader.receiving(connection);
+        }
+
+        @Override
         public void received(Message message, Consumer<Message> respond) {
             Object request;
             try {

@@ -30,7 +30,7 @@ public final class LeaderConnection {
         lost = task;
     }
 
-    /** Whether the connection was closed, and no leader has sent anything since. Also true before the first message. */
+    /** Whether the connection was closed or timed out, and no leader has sent anything since. Also true before the first message. */
     public boolean isLost() {
         return current == null;
     }
@@ -40,9 +40,21 @@ public final class LeaderConnection {
         return receivesSnapshot;
     }
 
-    /** When this node last received entries or a heartbeat, by {@link Scheduler#nanoTime}; 0 if never. */
+    /** When this node last received entries or a heartbeat, or a part of them, by {@link Scheduler#nanoTime}; 0 if never. */
     public long lastContactAt() {
         return lastContactAt;
+    }
+
+    /** Records that no leader has sent anything for an election timeout. Called on the thread that receives the messages. */
+    public void timedOut() {
+        current = null;
+    }
+
+    /** Records a part of a message. Heartbeats wait behind long entries, which may take longer than an election timeout. */
+    void receiving(Inbound on) {
+        if (current == on) {
+            lastContactAt = scheduler.nanoTime();
+        }
     }
 
     void received(Inbound on, Object request) {

@@ -15,10 +15,12 @@ import io.trivet.server.transport.IoThreads;
 import io.trivet.server.transport.PeerConnections;
 import io.trivet.server.transport.TlsConnections;
 import io.trivet.statemachine.command.Membership;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -174,6 +176,12 @@ public final class MemberNetwork implements AutoCloseable {
     /** The connection over which this node receives its leader's messages. */
     public LeaderConnection leaderConnection() {
         return leader;
+    }
+
+    /** Runs a task after a delay, on the I/O thread that receives the other members' requests. It must not block. */
+    public void onRequestThread(long nanos, Runnable task) {
+        Duration wholeMillis = Duration.ofMillis(Math.ceilDiv(nanos, TimeUnit.MILLISECONDS.toNanos(1)));
+        IoThreads.after(requestThread.worker().getIoThread(), wholeMillis, task);
     }
 
     /** Stops receiving; this node can still send. */

@@ -72,10 +72,7 @@ public final class OwnLog {
 
     /** Whether this node leads, or is in contact with a leader: its log may still change then. Does not block. */
     public boolean hasLeader() {
-        long silence = context.scheduler().nanoTime() - connection.lastContactAt();
-        return context.node().isLeader()
-                || (!connection.isLost()
-                        && silence < config.raft().electionTimeout().toNanos());
+        return context.node().isLeader() || !connection.isLost();
     }
 
     /**

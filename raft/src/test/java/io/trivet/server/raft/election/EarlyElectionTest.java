@@ -3,6 +3,7 @@ package io.trivet.server.raft.election;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.config.NodeConfig.Address;
@@ -20,13 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Followers whose leader is gone, and members that start, in simulated time. What JRaft does is reduced to terms, logs and votes. */
+/** Followers whose leader is gone or silent, and members that start, in simulated time. What JRaft does is reduced to terms, logs and votes. */
 class EarlyElectionTest {
     private static final long MILLIS = 1_000_000;
     private static final long TIMEOUT = 1_000 * MILLIS;
     private static final long TERM = 7;
-    private static final long SYNC = 10 * MILLIS;
     private static final long HEARTBEAT = TIMEOUT / 10;
     private static final int ROUNDS = 2_000;
 
@@ -55,6 +57,9 @@ class EarlyElectionTest {
     private @Nullable Member leader;
     private boolean isDeposed;
     private boolean leaderHasEnded = true;
+    private long electedAt;
+    private long roundTrip;
+    private long sync = 10 * MILLIS;
 
     /** When the kernel has closed the socket at which the leader listened. */
     private long listensUntil;
@@ -89,7 +94,7 @@ class EarlyElectionTest {
     }
 
     private void run() {
-        for (Event next = events.poll(); next != null && next.at() < 2 * TIMEOUT; next = events.poll()) {
+        for (Event next = events.poll(); next != null && next.at() < 4 * TIMEOUT; next = events.poll()) {
             clock.advance(Duration.ofNanos(next.at() - now));
             now = next.at();
             next.task().run();
@@ -102,6 +107,23 @@ class EarlyElectionTest {
             after((long) (random.nextDouble() * within * MILLIS), each::loseConnection);
         }
         run();
+    }
+
+    /** Each one gets the leader's last message at its own time, within a heartbeat interval. */
+    private void hang() {
+        for (Member each : members) {
+            each.countSilence();
+            after(random.nextBoolean() ? delay() : random.nextLong(HEARTBEAT), each::receiveHeartbeat);
+        }
+        run();
+    }
+
+    /** The leader sends heartbeats to these followers, except between two moments. */
+    private void sendHeartbeats(List<Member> followers, long silentFrom, long silentUntil) {
+        if (now < silentFrom || now >= silentUntil) {
+            followers.forEach(each -> after(delay(), () -> each.read(each::receiveHeartbeat)));
+        }
+        after(HEARTBEAT, () -> sendHeartbeats(followers, silentFrom, silentUntil));
     }
 
     /** Each one starts at its own time, within so many milliseconds. */
@@ -126,6 +148,8 @@ class EarlyElectionTest {
         private boolean isOld;
         private @Nullable Address votedFor;
         private int votes;
+        private long heardAt = clock.nanoTime();
+        private long pausedUntil;
 
         Member(Address self) {
             this.self = self;
@@ -146,6 +170,33 @@ class EarlyElectionTest {
             if (!isOld) {
                 election.started();
             }
+        }
+
+        void countSilence() {
+            EarlyElection.Timer reader = (nanos, task) -> after(nanos, () -> read(task));
+            new SilenceTimer(TIMEOUT, clock, reader, () -> heardAt, this::timeOut).start();
+        }
+
+        private void timeOut() {
+            if (!isOld && leader == null) { // the heartbeats of a new leader are not played
+                hearsLeader = false;
+                election.leaderSilent();
+            }
+        }
+
+        /** What has waited during a pause runs in any order. */
+        private void read(Runnable task) {
+            if (now < pausedUntil) {
+                after(pausedUntil - now + random.nextLong(20 * MILLIS), task);
+            } else {
+                task.run();
+            }
+        }
+
+        private void receiveHeartbeat() {
+            heardAt = clock.nanoTime();
+            hearsLeader = true;
+            hasJustHeardLeader = true;
         }
 
         void loseConnection() {
@@ -170,6 +221,11 @@ class EarlyElectionTest {
 
         @Override
         public void campaignWhileLeaving() {}
+
+        @Override
+        public void forgetLeader(long inTerm) {
+            hasJustHeardLeader = false;
+        }
 
         @Override
         public boolean hasLeaderContact() {
@@ -209,28 +265,29 @@ class EarlyElectionTest {
                     delay(),
                     () -> members.stream()
                             .filter(each -> each.isUp && each.self.equals(other))
-                            .forEach(each -> {
+                            .forEach(each -> each.read(() -> {
                                 PreVote.Response response = each.answer(request);
                                 after(delay(), () -> answer.accept(response));
-                            }));
+                            })));
         }
 
         private PreVote.Response answer(PreVote request) {
             EntryId last = request.last();
-            boolean jraft = !hasJustHeardLeader && request.term() >= term && last.compareTo(log) >= 0;
+            boolean hasLease = hasJustHeardLeader && clock.nanoTime() - heardAt < TIMEOUT;
+            boolean jraft = !hasLease && request.term() >= term && last.compareTo(log) >= 0;
             boolean granted = isOld || request.term() < term ? jraft : election.grants(request, jraft);
             return new PreVote.Response(term, granted);
         }
 
         @Override
         public void elect(long inTerm) {
-            if (inTerm == term && this != leader) {
+            if (inTerm == term && !self.equals(votedFor)) {
                 candidates.add(self);
                 enter(inTerm + 1);
                 votedFor = self;
                 votes = 1;
                 long stoodIn = term;
-                after(SYNC, () -> members.forEach(each -> after(delay(), () -> each.vote(this, stoodIn))));
+                after(sync, () -> members.forEach(each -> after(delay(), () -> each.vote(this, stoodIn))));
             }
         }
 
@@ -259,13 +316,14 @@ class EarlyElectionTest {
             enter(inTerm);
             if (votedFor == null && candidate.log.compareTo(log) >= 0) {
                 votedFor = candidate.self;
-                after(SYNC + delay(), () -> candidate.count(inTerm));
+                after(2 * sync + delay(), () -> candidate.count(inTerm)); // the term, then the vote
             }
         }
 
         private void count(long inTerm) {
             if (term == inTerm && ++votes == voters.current().size() / 2 + 1) {
                 leader = this;
+                electedAt = now;
                 log = new EntryId(log.index() + 1, term);
                 members.stream().filter(each -> each.isUp && each != this).forEach(each -> each.hear(this));
             }
@@ -276,15 +334,14 @@ class EarlyElectionTest {
                 if (from.term >= term) {
                     enter(from.term);
                     log = from.log;
-                    hearsLeader = true;
-                    hasJustHeardLeader = true;
+                    receiveHeartbeat();
                 }
             });
         }
     }
 
     private long delay() {
-        return (long) ((0.1 + 5 * random.nextDouble() * random.nextDouble()) * MILLIS);
+        return roundTrip / 2 + (long) ((0.1 + 5 * random.nextDouble() * random.nextDouble()) * MILLIS);
     }
 
     private void assertOneStandsAndWins() {
@@ -322,6 +379,73 @@ class EarlyElectionTest {
                 crash(random.nextInt(30));
                 assertOneStandsAndWins();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, 1", "3, 20, 5", "3, 60, 5", "3, 1, 250", "5, 1, 1", "5, 20, 5", "5, 60, 5", "5, 1, 100"})
+    void when_theLeaderHangs_then_oneStandsAtTheTimeoutAndWins(int size, int roundTripMillis, int syncMillis) {
+        roundTrip = roundTripMillis * MILLIS;
+        sync = syncMillis * MILLIS;
+        for (int round = 0; round < ROUNDS / 10; round++) {
+            cluster(size);
+            members.forEach(each -> each.log = new EntryId(100 + random.nextInt(2), TERM));
+            hang();
+            assertOneStandsAndWins();
+            // With five voters, some may first have supported a candidate that has yielded.
+            long asking = 3 * HEARTBEAT + (size == 3 ? 0 : SupportedCandidate.HOLD + 2 * roundTrip);
+            long late = electedAt - TIMEOUT - 2 * roundTrip - 3 * sync;
+            assertTrue(late > 0 && late < asking, () -> late + " ns late, -Dtrivet.seed=" + seed);
+        }
+    }
+
+    /** A second voter may stand meanwhile, but its own sync keeps it behind the first. */
+    @Test
+    void when_votesTakeLongerToSyncThanACandidateIsSupported_then_oneLeads() {
+        roundTrip = 60 * MILLIS;
+        sync = SupportedCandidate.HOLD * 5 / 4;
+        for (int round = 0; round < ROUNDS / 10; round++) {
+            cluster(5);
+            members.forEach(each -> each.log = new EntryId(100 + random.nextInt(2), TERM));
+            hang();
+            assertOneLeads();
+        }
+    }
+
+    /** An older build grants a pre-vote once the timeout has passed, but asks for none until its timer ticks. */
+    @Test
+    void when_theLeaderHangsBesideAnOlderBuild_then_theNewerOneWins() {
+        cluster(3);
+        members.get(0).isOld = true;
+        hang();
+        assertOneStandsAndWins();
+    }
+
+    @Test
+    void when_allProcessesArePausedTogether_then_nobodyStands() {
+        for (int round = 0; round < ROUNDS / 10; round++) {
+            cluster(3);
+            long from = random.nextLong(TIMEOUT);
+            long until = from + random.nextLong(2 * TIMEOUT);
+            members.forEach(Member::countSilence);
+            after(from, () -> members.forEach(each -> each.pausedUntil = until));
+            sendHeartbeats(members, from, until + 3 * HEARTBEAT);
+            run();
+            assertEquals(List.of(), candidates, "-Dtrivet.seed=" + seed);
+        }
+    }
+
+    /** The paused follower may read the other one's request before the heartbeats. */
+    @Test
+    void when_oneFollowerIsPausedAndTheOtherPartitioned_then_nobodyStands() {
+        for (int round = 0; round < ROUNDS / 10; round++) {
+            cluster(3);
+            Member paused = members.get(1);
+            paused.pausedUntil = TIMEOUT + random.nextLong(TIMEOUT);
+            members.forEach(Member::countSilence);
+            sendHeartbeats(List.of(paused), 0, 0);
+            run();
+            assertEquals(List.of(), candidates, "-Dtrivet.seed=" + seed);
         }
     }
 
@@ -424,7 +548,7 @@ class EarlyElectionTest {
         cluster(3);
         members.get(0).isOld = true;
         crash(10);
-        assertEquals(List.of(), candidates);
+        assertTrue(candidates.isEmpty() || electedAt > TIMEOUT);
         cluster(5);
         members.get(0).isOld = true;
         crash(10);

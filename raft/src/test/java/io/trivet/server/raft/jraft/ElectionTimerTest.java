@@ -1,16 +1,20 @@
 package io.trivet.server.raft.jraft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.util.timer.RaftTimerFactory;
+import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,19 @@ class ElectionTimerTest {
     @Test
     void when_aTimeoutIsCancelled_then_itNeverRuns() {
         assertTrue(timer.newTimeout(never -> {}, 1, TimeUnit.HOURS).cancel());
+    }
+
+    @Test
+    void when_aTimerIsHeld_then_itsTaskRunsOnlyAfterwardsAndOnce() {
+        AtomicInteger checks = new AtomicInteger();
+        ElectionTimer held =
+                new ElectionTimer("held", CompletableFuture.completedFuture(null), () -> checks.incrementAndGet() < 3);
+        CompletableFuture<Integer> ran = new CompletableFuture<>();
+        Timeout timeout = held.newTimeout(due -> ran.complete(checks.get()), 1, TimeUnit.MILLISECONDS);
+        assertEquals(3, ran.join());
+        assertTrue(timeout.isExpired());
+        assertFalse(timeout.cancel());
+        held.stop();
     }
 
     @Test

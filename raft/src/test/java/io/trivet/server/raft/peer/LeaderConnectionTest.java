@@ -9,8 +9,9 @@ import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
-import io.trivet.server.concurrent.SystemScheduler;
+import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.raft.peer.LeaderConnection.Inbound;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class LeaderConnectionTest {
@@ -19,7 +20,8 @@ class LeaderConnectionTest {
             .addEntries(EntryMeta.newBuilder().setTerm(1).setType(EntryType.ENTRY_TYPE_DATA))
             .buildPartial();
 
-    private final LeaderConnection leader = new LeaderConnection(SystemScheduler.INSTANCE);
+    private final ManualScheduler clock = new ManualScheduler();
+    private final LeaderConnection leader = new LeaderConnection(clock);
     private final Inbound first = new Inbound();
     private final Inbound second = new Inbound();
     private int lost;
@@ -60,6 +62,17 @@ class LeaderConnectionTest {
         leader.received(first, ENTRIES);
         assertTrue(leader.isLost());
         assertEquals(2, lost);
+    }
+
+    @Test
+    void when_aLongMessageIsArriving_then_itCountsAsContactIfItIsTheLeaders() {
+        leader.received(first, HEARTBEAT);
+        long heartbeatAt = clock.nanoTime();
+        clock.advance(Duration.ofSeconds(1));
+        leader.receiving(second);
+        assertEquals(heartbeatAt, leader.lastContactAt());
+        leader.receiving(first);
+        assertEquals(clock.nanoTime(), leader.lastContactAt());
     }
 
     @Test
