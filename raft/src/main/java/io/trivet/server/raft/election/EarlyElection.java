@@ -139,9 +139,15 @@ final class EarlyElection {
         timer.after(pause, () -> campaign(missing, Math.min(pause * 3 / 2, MAX_PAUSE)));
     }
 
-    /** Whether there is still no leader, as far as this node knows. */
+    /**
+     * Whether there is still no leader, as far as this node knows. The followers of a leader are in its term, so a later one
+     * shows an election in progress, which another would abort. Members that start may be in any terms.
+     */
     private boolean isOpen(MissingLeader missing) {
-        return !voter.hasLeaderContact() && !isLeader() && scheduler.nanoTime() - missing.since() < limit;
+        return !voter.hasLeaderContact()
+                && !isLeader()
+                && (missing.former() == null || voter.term() == missing.term())
+                && scheduler.nanoTime() - missing.since() < limit;
     }
 
     private boolean isLeader() {
