@@ -11,11 +11,13 @@ import io.trivet.bench.load.driver.WithEtcd;
 import io.trivet.bench.load.report.Table;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.CpuShare;
+import io.trivet.torture.cluster.DelayLine;
 import io.trivet.torture.cluster.Own;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -35,9 +37,6 @@ public final class FailoverCommand extends Benchmark {
 
     /** How long clients write before a failure. */
     private static final Duration BEFORE = Duration.ofSeconds(1);
-
-    /** How long a failure lasts: longer than a usual election, so that a second election counts too. */
-    private static final Duration AFTER = Duration.ofSeconds(5);
 
     /** How often every member gets a write. It is also the resolution of the gaps. */
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(5);
@@ -59,6 +58,22 @@ public final class FailoverCommand extends Benchmark {
             description = "how often each failure strikes each system, in turn")
     private int rounds = 7;
 
+    @Option(names = "--failures", paramLabel = "crash|stop|hang|cut", split = ",", description = "which to inject")
+    private List<String> names = List.of("crash", "stop", "hang", "cut");
+
+    /** The default is longer than a usual election, so that a second election counts too. */
+    @Option(
+            names = "--lasting",
+            paramLabel = "1..3600",
+            description = "how many seconds a failure lasts, and then until a write is acknowledged")
+    private Duration lasting = Duration.ofSeconds(5);
+
+    @Option(
+            names = "--round-trip",
+            paramLabel = "0..400",
+            description = "milliseconds between any two members; needs root")
+    private int roundTripMillis;
+
     @Option(
             names = "--share",
             paramLabel = "1..1000",
@@ -77,7 +92,12 @@ public final class FailoverCommand extends Benchmark {
                 throw new IllegalStateException(why);
             });
         }
-        Set<Failure> failures = EnumSet.allOf(Failure.class);
+        if (roundTripMillis > 0) {
+            DelayLine.missing().ifPresent(why -> {
+                throw new IllegalStateException("--round-trip is not possible: " + why);
+            });
+        }
+        Set<Failure> failures = failures();
         Own.NETWORK.missing().ifPresent(why -> {
             out.println("without a " + Failure.CUT + ": " + why);
             failures.remove(Failure.CUT);
@@ -105,12 +125,21 @@ public final class FailoverCommand extends Benchmark {
         gaps.forEach((failure, millis) -> out.println(Table.line(failure.toString(), millis, gap -> gap, "%,.0f")));
     }
 
+    Set<Failure> failures() {
+        Set<Failure> failures = EnumSet.noneOf(Failure.class);
+        names.forEach(name -> failures.add(Failure.valueOf(name.toUpperCase(Locale.ROOT))));
+        return failures;
+    }
+
     @Override
     protected String verdict() {
         return "no values were read, so none were checked";
     }
 
     private void settle(Contender<FailingCluster> contender) {
+        if (roundTripMillis > 0) {
+            contender.target().delay(Duration.ofMillis(roundTripMillis));
+        }
         try (SteadyWrites writes = new SteadyWrites(contender, WRITE_INTERVAL)) {
             writes.awaitLeader();
             Poll.pause(settle);
@@ -125,7 +154,7 @@ public final class FailoverCommand extends Benchmark {
             Poll.pause(BEFORE);
             long failedAt = System.nanoTime();
             failure.strike(system, leader);
-            Poll.pause(AFTER);
+            Poll.pause(lasting);
             writes.awaitServed();
             long gap = writes.longestGap(failedAt, System.nanoTime()).toMillis();
             failure.repair(system, leader);

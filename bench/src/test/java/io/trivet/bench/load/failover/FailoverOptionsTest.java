@@ -6,11 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.trivet.torture.options.CommandLines;
 import io.trivet.torture.options.UsageException;
 import java.time.Duration;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("gate")
 class FailoverOptionsTest {
+
+    @Test
+    void when_failuresAreNamed_then_onlyTheseAreInjected() {
+        assertEquals(
+                EnumSet.allOf(Failure.class),
+                CommandLines.parse(new FailoverCommand()).failures());
+        assertEquals(
+                EnumSet.of(Failure.HANG, Failure.CUT),
+                CommandLines.parse(new FailoverCommand(), "--failures", "cut,hang")
+                        .failures());
+        assertThrows(UsageException.class, () -> CommandLines.parse(new FailoverCommand(), "--failures", "fire"));
+    }
 
     @Test
     void when_aShareIsGiven_then_nothingFails() {
