@@ -28,7 +28,10 @@ final class ReadRound implements ReadBarrier.Round {
     private final ReadBarrier.Round leaderRound;
     private final BooleanSupplier stopped;
     private final long leaderTimeoutNanos;
-    private final Set<CompletableFuture<Result>> running = ConcurrentHashMap.newKeySet();
+
+    /** Each ends a running round. */
+    private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
+
     private volatile boolean hadLeader;
     private volatile long leaderlessSince;
 
@@ -61,11 +64,12 @@ final class ReadRound implements ReadBarrier.Round {
             return;
         }
         CompletableFuture<Result> round = new CompletableFuture<>();
+        Runnable abort = () -> round.complete(Result.RETRY);
         round.thenAccept(result -> {
-            running.remove(round);
+            aborts.remove(abort);
             done.accept(stopped.getAsBoolean() ? Result.STOPPING : result);
         });
-        running.add(round); // before the leader is read, so that a change of leader aborts the round
+        aborts.add(abort); // before the leader is read, so that a change of leader aborts the round
         Address known = raftState.leader();
         if (known == null) {
             round.complete(withoutLeader());
@@ -83,7 +87,7 @@ final class ReadRound implements ReadBarrier.Round {
      * Aborts the running rounds, because the leader that they ask was replaced: a leader that hangs would never respond.
      */
     public void leaderReplaced() {
-        List.copyOf(running).forEach(round -> round.complete(Result.RETRY));
+        List.copyOf(aborts).forEach(Runnable::run);
     }
 
     /** The wait begins with the first round that finds no leader: the one before may have waited for a leader that hangs. */
