@@ -116,6 +116,11 @@ public final class IoThreads implements AutoCloseable {
         }
     }
 
+    /** Runs a task on one of these threads after a delay, unless they are shutting down. */
+    public void after(Duration time, Runnable task) {
+        after(worker.getIoThread(), time, task);
+    }
+
     /** Closes every connection, and waits briefly for the threads to exit. */
     @Override
     public void close() {

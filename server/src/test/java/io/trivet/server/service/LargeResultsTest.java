@@ -103,7 +103,7 @@ class LargeResultsTest {
     private void use(StoreAccess given) {
         access = given;
         reads = new ReadService(given);
-        writes = new WriteService(given, 1 << 20);
+        writes = new WriteService(given, 1_536 << 10);
     }
 
     @Test
@@ -212,7 +212,8 @@ class LargeResultsTest {
             write(new Operation.Get(LARGE));
         }
         int proposed = log.proposed.size();
-        assertTrue(proposed > 0 && proposed < 20, proposed + " were proposed");
+        long unreserved = 2L * proposed * 1_400_000; // each with a copy
+        assertTrue(proposed > 0 && unreserved <= access.memory().responses().limit() + FlowLimits.RESULT_BYTES, proposed + " were proposed");
 
         log.losesWrites = false;
         assertInstanceOf(

@@ -181,7 +181,7 @@ public final class MemberNetwork implements AutoCloseable {
     /** Runs a task after a delay, on the I/O thread that receives the other members' requests. It must not block. */
     public void onRequestThread(long nanos, Runnable task) {
         Duration wholeMillis = Duration.ofMillis(Math.ceilDiv(nanos, TimeUnit.MILLISECONDS.toNanos(1)));
-        IoThreads.after(requestThread.worker().getIoThread(), wholeMillis, task);
+        requestThread.after(wholeMillis, task);
     }
 
     /** Stops receiving; this node can still send. */
