@@ -16,6 +16,7 @@ public final class LeaderConnection {
     }
 
     private final Scheduler scheduler;
+    private volatile String group = "";
     private volatile Runnable lost = () -> {};
     private volatile @Nullable Inbound current;
     private volatile boolean receivesSnapshot;
@@ -23,6 +24,14 @@ public final class LeaderConnection {
 
     public LeaderConnection(Scheduler scheduler) {
         this.scheduler = scheduler;
+    }
+
+    /**
+     * Sets the Raft group whose leaders count. The leader of another cluster incarnation may keep sending to this address, and would
+     * hide the silence of this node's own.
+     */
+    void admitted(String toGroup) {
+        group = toGroup;
     }
 
     /** @param task runs on any thread each time that the connection was closed; must not block */
@@ -58,7 +67,7 @@ public final class LeaderConnection {
     }
 
     void received(Inbound on, Object request) {
-        if (request instanceof AppendEntriesRequest entries) {
+        if (request instanceof AppendEntriesRequest entries && group.equals(entries.getGroupId())) {
             lastContactAt = scheduler.nanoTime();
             if (receivesSnapshot && entries.getEntriesCount() > 0) {
                 receivesSnapshot = false;
@@ -69,7 +78,7 @@ public final class LeaderConnection {
                     closed(on);
                 }
             }
-        } else if (request instanceof InstallSnapshotRequest) {
+        } else if (request instanceof InstallSnapshotRequest snapshot && group.equals(snapshot.getGroupId())) {
             receivesSnapshot = true;
         }
     }

@@ -120,6 +120,7 @@ public final class MemberNetwork implements AutoCloseable {
         identities.admitted(members);
         names.admitted(members);
         transport.admitted(group);
+        leader.admitted(group);
     }
 
     /**

@@ -54,6 +54,18 @@ class LeaderConnectionTest {
         assertEquals(0, lost);
     }
 
+    @Test
+    void when_theLeaderOfAnotherGroupSends_then_itIsNoContact() {
+        leader.admitted("own");
+        leader.received(first, HEARTBEAT.toBuilder().setGroupId("own").buildPartial());
+        leader.received(second, HEARTBEAT.toBuilder().setGroupId("other").buildPartial());
+        leader.received(
+                second, InstallSnapshotRequest.newBuilder().setGroupId("other").buildPartial());
+        leader.closed(first);
+        assertTrue(leader.isLost());
+        assertFalse(leader.receivesSnapshot());
+    }
+
     /** One thread may read the last messages while another finds that it cannot answer. */
     @Test
     void when_messagesAreReadAfterTheEnd_then_itIsLostAgain() {
