@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Responds to members that repair themselves. Thread-safe; all methods may wait for the disk. */
 public final class Donor {
-    private static final int BATCH_BYTES = 1 << 20;
+    /** A batch of records has at least this size, unless the log lacks the next record. */
+    static final int BATCH_BYTES = 1 << 20;
 
     private final Function<String, DonorReport> report;
     private final RecordSource log;

@@ -32,8 +32,10 @@ final class DonorLog {
     /** The batches in flight, by their first index. */
     private final NavigableMap<Long, Piece<List<byte[]>>> ahead = new TreeMap<>();
 
-    /** The size of the last batch; 0 before the first. */
+    /** The size of the last full batch; 0 before the first. */
     private long batchBytes;
+
+    private boolean hasFailed;
 
     /** @param lastIndex where the copy ends */
     DonorLog(FetchWindow window, long lastIndex, Sender sender) {
@@ -42,8 +44,11 @@ final class DonorLog {
         this.sender = sender;
     }
 
-    /** Reads as a {@link LogCopy.Reader}; empty if the member does not respond. */
+    /** Reads as a {@link LogCopy.Reader}. Always empty once a request has failed, so that a silent member delays a copy only once. */
     List<byte[]> read(long from) throws InterruptedException {
+        if (hasFailed) {
+            return List.of();
+        }
         try {
             while (!ahead.isEmpty() && ahead.firstKey() <= from) {
                 Map.Entry<Long, Piece<List<byte[]>>> first = ahead.pollFirstEntry();
@@ -60,17 +65,22 @@ final class DonorLog {
             }
             return batch;
         } catch (ExecutionException e) {
+            hasFailed = true;
             return List.of();
         }
     }
 
     /** The next batch must begin with the last record of this one. Later ones overlap more, in case they are shorter. */
     private void readAhead(long from, List<byte[]> batch) throws ExecutionException, InterruptedException {
+        long bytes = batch.stream().mapToLong(record -> record.length).sum();
+        if (bytes < Donor.BATCH_BYTES) {
+            return; // the log ends or has a gap here, so this batch says nothing about the size of others
+        }
         long end = from + batch.size() - 1;
         if (batchBytes == 0 && end < lastIndex) {
             request(0).take(); // no log has this index, so the window learns the round trip
         }
-        batchBytes = batch.stream().mapToLong(record -> record.length).sum();
+        batchBytes = bytes;
         int stride = batch.size() - 1 - batch.size() / 8;
         for (long next = ahead.isEmpty() ? end : Math.max(end, ahead.lastKey() + stride);
                 next < lastIndex && window.hasRoom(batchBytes);

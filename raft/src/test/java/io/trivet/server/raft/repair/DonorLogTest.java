@@ -116,6 +116,34 @@ class DonorLogTest {
         assertEquals(2999, copy(log, 1));
     }
 
+    /** Only the last batch before it is short. */
+    @Test
+    void when_aCorruptRecordCutsABatchShort_then_noMoreAreInFlight() throws Exception {
+        add(4000, 10_000);
+        for (int corrupt = 3000; corrupt < 3100; corrupt += 10) {
+            byte[] intact = records.set(corrupt, null);
+            assertEquals(corrupt, copy(log(), 1));
+            records.set(corrupt, intact);
+            clock.advance(Duration.ofSeconds(1));
+        }
+
+        assertEquals(8, link.mostInFlight());
+    }
+
+    /** A {@link LogCopy} asks its first source for each batch, and then the next. */
+    @Test
+    void when_theMemberHasStalled_then_itIsNotWaitedForAgain() throws Exception {
+        add(4000, 10_000);
+        stallsFrom = 3000;
+        DonorLog log = log();
+        long reached = copy(log, 1);
+        long stalledAt = clock.nanoTime();
+
+        assertEquals(List.of(), log.read(reached + 100));
+
+        assertEquals(stalledAt, clock.nanoTime());
+    }
+
     @Test
     void when_theMemberStalls_then_theReadIsEmpty() throws Exception {
         add(4000, 10_000);
