@@ -19,7 +19,7 @@ import java.time.Duration;
  * <p>The owner's lock guards it.
  */
 public final class Pace {
-    /** The most batches in flight. */
+    /** The most batches in flight, apart from {@linkplain #maySendUrgent urgent} ones. */
     public static final int MAX_IN_FLIGHT = 64;
 
     /** Longer than a collection or a busy CPU delays a response, and far shorter than an election timeout or a TTL. */

@@ -6,6 +6,7 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.pace.Alarm;
 import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.pace.RoundTrip;
+import io.trivet.statemachine.storage.ClusterTime;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class SendWindow {
     /** Limits the copies of large writes and outcomes: in messages, on the leader and in its log, which refuses all writes when its memory is full. */
     static final long BYTES_IN_FLIGHT = 4 << 20;
+
+    /** How many more batches may be in flight while a renewal waits: enough until a stall earns leases a grace period. */
+    static final int RENEWAL_RESERVE = (int) (ClusterTime.MAX_SILENCE_MILLIS / Pace.SLACK.toMillis());
 
     /** The longest linger, as a fraction of the last entry's latency. With less, many writers miss the next batch. */
     private static final double LINGER = 0.6;
@@ -72,19 +76,20 @@ final class SendWindow {
         boolean canGrow = !waiting.isFull();
         return !waiting.isEmpty()
                 && closedBy == null
-                && hasRoom()
+                && hasRoomFor(waiting)
                 && (pace.maySend(canGrow) || (waiting.hasRenewal() && pace.maySendUrgent()))
                 && (!canGrow || waiting.size() >= expectedWrites || alarm.hasCome(lingersUntil));
     }
 
-    private boolean hasRoom() {
-        return batchesInFlight < Pace.MAX_IN_FLIGHT && bytesInFlight < BYTES_IN_FLIGHT;
+    private boolean hasRoomFor(Batch waiting) {
+        return batchesInFlight < Pace.MAX_IN_FLIGHT + (waiting.hasRenewal() ? RENEWAL_RESERVE : 0)
+                && bytesInFlight < BYTES_IN_FLIGHT;
     }
 
     /** Takes all waiting writes for which there is room. The window must be open. */
     Flight take(Backlog backlog) {
         Flight flight = new Flight(this, clock.nanoTime());
-        while (hasRoom() && !backlog.waiting().isEmpty()) {
+        while (hasRoomFor(backlog.waiting()) && !backlog.waiting().isEmpty()) {
             Batch batch = backlog.take();
             flight.batches.add(batch);
             batchesInFlight++;

@@ -143,4 +143,22 @@ class WriteQueueDistanceTest extends WriteQueueFixture {
         }
         assertEquals(6, sent.size());
     }
+
+    /** A stall this short earns no grace period, so a lease would expire if its renewal waited for the end. */
+    @ParameterizedTest
+    @ValueSource(ints = {5, 20})
+    void when_theDisksStallUnderLoad_then_renewalsStillReachTheLog(int roundTrip) {
+        start(true, roundTrip, 0.5);
+        after(200, () -> node.onSent = batch -> {});
+        for (int i = 0; i < 700; i++) {
+            pass(Duration.ofNanos((long) (random.nextExponential() * MILLIS / 2)));
+            propose(put(1));
+        }
+        for (int renewal = 0; renewal < 20; renewal++) {
+            sent.clear();
+            propose(new Write(new Command.RenewLease(7)));
+            pass(Duration.ofMillis(100));
+            assertTrue(sent.stream().anyMatch(batch -> batch.numbers().contains(-1)), "renewal " + renewal);
+        }
+    }
 }

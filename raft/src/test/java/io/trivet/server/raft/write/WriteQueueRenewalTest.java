@@ -102,7 +102,7 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
             receive(List.of(new Write(renewal)));
             pass(Pace.SLACK);
         }
-        assertEquals(Pace.MAX_IN_FLIGHT, sent.size());
+        assertEquals(Pace.MAX_IN_FLIGHT + SendWindow.RENEWAL_RESERVE, sent.size());
     }
 
     @Test
