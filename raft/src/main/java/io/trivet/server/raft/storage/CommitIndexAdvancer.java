@@ -1,6 +1,9 @@
 package io.trivet.server.raft.storage;
 
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.peer.ReadIndex;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,10 @@ public final class CommitIndexAdvancer {
         }
     }
 
+    /** The last read indexes whose entries were not on disk yet, as many as rounds may wait for. Guarded by this. */
+    private final Deque<ReadIndex> pending = new ArrayDeque<>();
+
     private volatile Synced synced = NOTHING;
-    private volatile ReadIndex committed = new ReadIndex(0, 0);
     private volatile @Nullable LongConsumer raiseCommitIndex;
 
     /** Called once JRaft's node runs and its commit index can be raised. */
@@ -58,15 +63,33 @@ public final class CommitIndexAdvancer {
 
     /** Called when the leader has sent a read index. */
     public void committed(ReadIndex readIndex) {
-        committed = readIndex;
+        synchronized (this) {
+            if (!readIndex.equals(pending.peekLast())) {
+                pending.addLast(readIndex);
+            }
+            if (pending.size() > Pace.MAX_IN_FLIGHT) {
+                pending.removeFirst();
+            }
+        }
         commit();
     }
 
     private void commit() {
-        ReadIndex entry = committed;
         LongConsumer raise = raiseCommitIndex;
-        if (raise != null && synced.has(entry)) {
-            raise.accept(entry.index());
+        long index = takeSynced();
+        if (raise != null && index != NEVER) {
+            raise.accept(index);
         }
+    }
+
+    /** Removes the read indexes whose entries are on disk, and returns the greatest; {@link #NEVER} if there is none. */
+    private synchronized long takeSynced() {
+        Synced onDisk = synced;
+        long greatest = NEVER;
+        for (ReadIndex entry : pending) {
+            greatest = onDisk.has(entry) ? Math.max(greatest, entry.index()) : greatest;
+        }
+        pending.removeIf(onDisk::has);
+        return greatest;
     }
 }

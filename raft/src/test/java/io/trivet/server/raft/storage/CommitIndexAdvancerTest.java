@@ -33,6 +33,22 @@ class CommitIndexAdvancerTest {
         assertEquals(List.of(6L), raised);
     }
 
+    @Test
+    void when_theNextRoundHasALaterIndex_then_theEarlierRoundDoesNotWaitForIt() {
+        commit.committed(new ReadIndex(6, 2));
+        commit.committed(new ReadIndex(8, 2));
+        commit.synced(5, 6, 2);
+        assertEquals(List.of(6L), raised);
+    }
+
+    @Test
+    void when_anEarlierRoundGetsItsIndexLast_then_theLaterIndexIsStillCommitted() {
+        commit.committed(new ReadIndex(8, 2));
+        commit.committed(new ReadIndex(6, 2));
+        commit.synced(5, 9, 2);
+        assertEquals(List.of(8L), raised);
+    }
+
     /** The rest of an older leader's log, which the leader that told has not. */
     @Test
     void when_entryIsOfAnotherTerm_then_itIsNotCommitted() {
@@ -42,7 +58,6 @@ class CommitIndexAdvancerTest {
         assertEquals(List.of(), raised);
         commit.truncated();
         commit.synced(5, 5, 3);
-        commit.committed(new ReadIndex(5, 3));
         assertEquals(List.of(5L), raised);
     }
 
