@@ -25,15 +25,16 @@ public final class CommitNotices {
     /** A pending notice. Keeps only the header fields of the acknowledged message, not its entries. */
     private record Notice(
             EntryId entry, long term, String group, String from, String to, Consumer<AppendEntriesRequest> sender) {
-        void send() {
+        /** @param known the acknowledged entry, or an earlier one of its term */
+        void send(EntryId known) {
             sender.accept(AppendEntriesRequest.newBuilder()
                     .setGroupId(group)
                     .setServerId(from)
                     .setPeerId(to)
                     .setTerm(term)
-                    .setPrevLogIndex(entry.index())
-                    .setPrevLogTerm(entry.term())
-                    .setCommittedIndex(entry.index())
+                    .setPrevLogIndex(known.index())
+                    .setPrevLogTerm(known.term())
+                    .setCommittedIndex(known.index())
                     .build());
         }
     }
@@ -61,7 +62,12 @@ public final class CommitNotices {
     /** Records that the leader has committed an entry, and so all earlier ones of that term. */
     public void committed(EntryId last) {
         committed.accumulateAndGet(last, BinaryOperator.maxBy(EntryId::compareTo));
-        unsent.forEach(this::sendIfCommitted);
+        unsent.forEach((member, notice) -> {
+            if (notice.entry().term() == last.term() && notice.entry().index() > last.index()) {
+                notice.send(last); // the member is ahead of the quorum, and gets another notice for the rest
+            }
+            sendIfCommitted(member, notice);
+        });
     }
 
     private void sendIfCommitted(Address member, Notice notice) {
@@ -71,7 +77,7 @@ public final class CommitNotices {
         } else if (notice.entry().term() == last.term()
                 && notice.entry().index() <= last.index()
                 && unsent.remove(member, notice)) {
-            notice.send();
+            notice.send(notice.entry());
         }
     }
 }

@@ -34,12 +34,12 @@ class CommitNoticesTest {
     }
 
     @Test
-    void when_aMemberHasAcknowledgedMoreThanIsCommitted_then_itIsToldOnlyWhenAllIs() {
+    void when_aMemberHasAcknowledgedMoreThanIsCommitted_then_itIsSentEachCommit() {
         acknowledge(FAST, 5, TERM, TERM);
         notices.committed(new EntryId(6, TERM));
-        assertEquals(List.of(), sent);
+        assertEquals(List.of(heartbeat(FAST, 6)), sent);
         notices.committed(new EntryId(7, TERM));
-        assertEquals(List.of(heartbeat(FAST, 7)), sent);
+        assertEquals(List.of(heartbeat(FAST, 6), heartbeat(FAST, 7)), sent);
     }
 
     @Test
