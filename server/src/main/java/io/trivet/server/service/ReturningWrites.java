@@ -24,6 +24,9 @@ import java.util.function.Supplier;
  * method blocks.
  */
 final class ReturningWrites {
+    /** Results that were not measured cross the connection to the leader without a limit, and must not overfill it. */
+    private static final long MAX_UNMEASURED_BYTES = 64 << 20;
+
     private final StoreAccess access;
     private final Pool responses;
     private final int maxRecordBytes;
@@ -38,7 +41,8 @@ final class ReturningWrites {
         this.access = access;
         this.responses = access.memory().responses();
         this.maxRecordBytes = maxRecordBytes;
-        this.unmeasured = new Semaphore(kibibytes(responses.limit() + FlowLimits.RESULT_BYTES));
+        this.unmeasured =
+                new Semaphore(kibibytes(Math.min(responses.limit(), MAX_UNMEASURED_BYTES) + FlowLimits.RESULT_BYTES));
         this.largeResults = access.scheduler.pool("trivet-large-results", 2);
     }
 
