@@ -213,7 +213,9 @@ class LargeResultsTest {
         }
         int proposed = log.proposed.size();
         long unreserved = 2L * proposed * 1_400_000; // each with a copy
-        assertTrue(proposed > 0 && unreserved <= access.memory().responses().limit() + FlowLimits.RESULT_BYTES, proposed + " were proposed");
+        assertTrue(
+                proposed > 0 && unreserved <= access.memory().responses().limit() + FlowLimits.RESULT_BYTES,
+                proposed + " were proposed");
 
         log.losesWrites = false;
         assertInstanceOf(

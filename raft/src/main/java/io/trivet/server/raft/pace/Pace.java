@@ -109,8 +109,9 @@ public final class Pace {
         return pressure.isHigh() && interval() >= roundTrip.nanos();
     }
 
-    private boolean isOverdue() {
-        return clock.nanoTime() - silentSince > 2 * latency + SLACK.toNanos();
+    /** Whether batches wait because no response has come for too long. */
+    public boolean isOverdue() {
+        return inFlight >= path.lanes && clock.nanoTime() - silentSince > 2 * latency + SLACK.toNanos();
     }
 
     /** The time between two batches under pressure. */

@@ -62,6 +62,18 @@ final class Backlog {
         return batch;
     }
 
+    /** Like {@link #take}, but the renewals overtake all other writes. */
+    Batch takeRenewals() {
+        Batch batch = new Batch();
+        for (PendingWrite write : waiting) {
+            if (write.hasRenewal && batch.hasRoomFor(write)) {
+                batch.addLast(write);
+            }
+        }
+        batch.forEach(waiting::remove);
+        return batch;
+    }
+
     /** Returns a write that was taken to the head of the backlog. */
     void putBack(PendingWrite write) {
         waiting.addFirst(write);

@@ -86,11 +86,13 @@ final class SendWindow {
                 && bytesInFlight < BYTES_IN_FLIGHT;
     }
 
-    /** Takes all waiting writes for which there is room. The window must be open. */
+    /** Takes all waiting writes for which there is room; only renewals while a response is overdue. The window must be open. */
     Flight take(Backlog backlog) {
         Flight flight = new Flight(this, clock.nanoTime());
-        while (hasRoomFor(backlog.waiting()) && !backlog.waiting().isEmpty()) {
-            Batch batch = backlog.take();
+        Batch waiting = backlog.waiting();
+        boolean onlyRenewals = waiting.hasRenewal() && pace.isOverdue();
+        while (hasRoomFor(waiting) && (onlyRenewals ? waiting.hasRenewal() : !waiting.isEmpty())) {
+            Batch batch = onlyRenewals ? backlog.takeRenewals() : backlog.take();
             flight.batches.add(batch);
             batchesInFlight++;
             bytesInFlight += batch.weight();

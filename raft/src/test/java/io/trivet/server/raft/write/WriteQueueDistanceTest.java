@@ -14,6 +14,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.IntSummaryStatistics;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -128,6 +129,19 @@ class WriteQueueDistanceTest extends WriteQueueFixture {
         }
         pass(Duration.ofSeconds(3));
         assertMeanLatencyBelow(1.25 * sync);
+    }
+
+    @Test
+    void when_theLeaderHangs_then_renewalsTakeNoOtherWritesToIt() {
+        node.elect(OTHER);
+        for (int i = 1; i <= 120; i++) {
+            propose(put(1));
+            if (i % 10 == 0) {
+                propose(new Write(new Command.RenewLease(7)));
+            }
+            pass(Duration.ofMillis(10));
+        }
+        assertEquals("[1] ".repeat(6) + "[-1] ".repeat(12), batches() + " ");
     }
 
     @ParameterizedTest
