@@ -2,9 +2,13 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,13 +28,13 @@ class CommitNoticeClusterTest extends ChangingCluster {
     private static final int HEADER_BYTES = 17;
     private static final int APPEND_ENTRIES = 18;
 
-    /** Writes queue up behind an entry that takes so long. */
+    /** With this delay, the clients' writes overlap. */
     private static final long LATENCY_NANOS = 5_000_000;
 
     private final List<ByteArrayOutputStream> connections = new CopyOnWriteArrayList<>();
 
     @Test
-    void when_writesQueueUp_then_aFollowerLearnsOfEachCommitWithoutTheNextEntry() throws Exception {
+    void when_writesOverlap_then_aFollowerLearnsOfEachCommitWithoutTheNextEntry() throws Exception {
         assumeTrue(config("a", "a").raft().tls() == null, "the messages must be readable");
         settings.add("raft.election_timeout=30s");
         startAll("a");
@@ -45,23 +49,30 @@ class CommitNoticeClusterTest extends ChangingCluster {
             awaitReady("b");
             write("first");
 
-            Stream.generate(() -> CompletableFuture.runAsync(() -> write("queued"), OwnThread::run))
-                    .limit(8)
+            List<String> clients = IntStream.range(0, 8).mapToObj(i -> "client" + i).toList();
+            clients.stream()
+                    .map(client -> CompletableFuture.runAsync(() -> write(client), OwnThread::run))
                     .toList()
                     .forEach(CompletableFuture::join);
 
-            List<Long> entries = new ArrayList<>();
-            List<Long> notices = new ArrayList<>();
+            // A client's write is committed before it sends the next.
+            Map<String, Long> lastWrites = new HashMap<>();
+            long noticed = 0;
             for (AppendEntriesRequest sent : sent()) {
                 if (!sent.hasData()) {
-                    notices.add(Math.min(sent.getCommittedIndex(), sent.getPrevLogIndex()));
-                } else if (sent.getData().toStringUtf8().contains("queued")) {
-                    entries.add(sent.getPrevLogIndex());
+                    noticed = Math.max(noticed, Math.min(sent.getCommittedIndex(), sent.getPrevLogIndex()));
+                }
+                for (int i = 0, at = 0; i < sent.getEntriesCount(); i++) {
+                    int end = at + (int) sent.getEntries(i).getDataLen();
+                    String entry = sent.getData().substring(at, end).toStringUtf8();
+                    at = end;
+                    for (String client : clients.stream().filter(entry::contains).toList()) {
+                        Long previous = lastWrites.put(client, sent.getPrevLogIndex() + i + 1);
+                        assertTrue(previous == null || previous <= noticed, "no notice has come for " + previous);
+                    }
                 }
             }
-            assertFalse(entries.isEmpty());
-            entries.removeAll(notices);
-            assertEquals(List.of(), entries, "only the next entry has told of their commit");
+            assertEquals(Set.copyOf(clients), lastWrites.keySet());
         }
     }
 

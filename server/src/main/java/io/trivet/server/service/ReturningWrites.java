@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 /**
  * Admits the writes that return records. Such a write cannot be refused once it is applied, so memory for its response
  * is reserved before it is proposed. The size is measured by a linearizable read of the same records. On a follower that
- * takes a round trip, so writes skip it while the largest results that they could have would fit into memory. All failures here mean that the write was not proposed. Thread-safe; no
- * method blocks.
+ * takes a round trip, so writes skip it while the largest results that they could have would fit into memory. All
+ * failures here mean that the write was not proposed. Thread-safe; no method blocks.
  */
 final class ReturningWrites {
     /** Results that were not measured cross the connection to the leader without a limit, and must not overfill it. */
