@@ -8,6 +8,8 @@ import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.pace.RoundTrip;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,7 @@ final class SendWindow {
     private final Scheduler clock;
     private final Alarm alarm;
     private final Pace pace;
-    private int batchesInFlight;
+    private final List<Batch> inFlight = new ArrayList<>();
     private long bytesInFlight;
 
     /** For how many writes the leader lingers, and until when. */
@@ -82,7 +84,7 @@ final class SendWindow {
     }
 
     private boolean hasRoomFor(Batch waiting) {
-        return batchesInFlight < Pace.MAX_IN_FLIGHT + (waiting.hasRenewal() ? RENEWAL_RESERVE : 0)
+        return inFlight.size() < Pace.MAX_IN_FLIGHT + (waiting.hasRenewal() ? RENEWAL_RESERVE : 0)
                 && bytesInFlight < BYTES_IN_FLIGHT;
     }
 
@@ -94,7 +96,7 @@ final class SendWindow {
         while (hasRoomFor(waiting) && (onlyRenewals ? waiting.hasRenewal() : !waiting.isEmpty())) {
             Batch batch = onlyRenewals ? backlog.takeRenewals() : backlog.take();
             flight.batches.add(batch);
-            batchesInFlight++;
+            inFlight.add(batch);
             bytesInFlight += batch.weight();
         }
         pace.sent();
@@ -102,9 +104,17 @@ final class SendWindow {
         return flight;
     }
 
+    /** The renewals of this node's clients that are in flight. */
+    List<PendingWrite> renewalsInFlight() {
+        List<PendingWrite> renewals = new ArrayList<>();
+        inFlight.forEach(batch -> batch.forEach(renewals::add));
+        renewals.removeIf(write -> write.mayBeAlive == null);
+        return renewals;
+    }
+
     /** Records that a batch has its outcomes, or has failed. */
     void ended(Flight flight, Batch batch, boolean hasFailed, Batch waiting) {
-        batchesInFlight--;
+        inFlight.remove(batch);
         bytesInFlight -= batch.weight();
         flight.hasFailed |= hasFailed;
         if (flight.ended++ == 0) {

@@ -46,7 +46,10 @@ public final class WriteQueue {
      */
     private static final int ELECTIONS = 2;
 
-    /** How often a renewal that is past its deadline checks whether it still has a leader. */
+    /**
+     * How often a renewal that is past its deadline checks whether it still has a leader. Also how long it waits for a
+     * former leader, whose response may be in transit after a transfer.
+     */
     static final Duration RENEWAL_CHECK = Duration.ofMillis(100);
 
     private final Scheduler scheduler;
@@ -205,9 +208,23 @@ public final class WriteQueue {
         if (Objects.equals(leader, window.leader)) {
             return;
         }
+        SendWindow former = window;
+        timer.after(RENEWAL_CHECK.toNanos(), () -> expireRenewals(former));
         window = new SendWindow(leader, sender.self().equals(leader), scheduler, roundTrip, alarm);
         giveUp(write -> write.isForwarded || write.isLate, notLeading());
         backlog.forEach(this::missLeader);
+    }
+
+    /**
+     * Fails the renewals that a former leader has not responded to, so that their clients renew again. The next leader
+     * gives each lease one TTL, which may be over before the connection to a leader that hangs times out.
+     */
+    private void expireRenewals(SendWindow former) {
+        List<PendingWrite> renewals;
+        synchronized (this) {
+            renewals = former.renewalsInFlight();
+        }
+        renewals.forEach(this::expire);
     }
 
     private void missLeader(PendingWrite write) {

@@ -134,12 +134,24 @@ class WriteQueueRenewalTest extends WriteQueueFixture {
     }
 
     @Test
-    void when_itsLeaderHangsAndIsReplaced_then_aRenewalFailsAtTheUsualTimeout() {
+    void when_itsLeaderHangsAndIsReplaced_then_aRenewalFailsInTimeToBeRepeated() {
+        node.elect(OTHER);
+        CompletableFuture<Outcome> renewal = renew(1);
+        CompletableFuture<Outcome> put = propose(put(2));
+        node.elect(THIRD);
+        pass(WriteQueue.RENEWAL_CHECK);
+        assertEquals(UNKNOWN, failure(renewal));
+        assertFalse(put.isDone(), "its client cannot simply repeat it");
+    }
+
+    @Test
+    void when_itsLeaderRespondsJustAfterATransfer_then_aRenewalSucceeds() {
         node.elect(OTHER);
         CompletableFuture<Outcome> renewal = renew(1);
         node.elect(THIRD);
-        pass(TIMEOUT);
-        assertEquals(UNKNOWN, failure(renewal));
+        pass(WriteQueue.RENEWAL_CHECK.minusMillis(1));
+        sent.get(0).end();
+        assertEquals(written(1), renewal.getNow(null));
     }
 
     @Test
