@@ -5,20 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.stream.IntStream;
-import java.util.Set;
-import java.util.HashMap;
-import java.util.Map;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +48,8 @@ class CommitNoticeClusterTest extends ChangingCluster {
             awaitReady("b");
             write("first");
 
-            List<String> clients = IntStream.range(0, 8).mapToObj(i -> "client" + i).toList();
+            List<String> clients =
+                    IntStream.range(0, 8).mapToObj(i -> "client" + i).toList();
             clients.stream()
                     .map(client -> CompletableFuture.runAsync(() -> write(client), OwnThread::run))
                     .toList()
@@ -66,7 +66,8 @@ class CommitNoticeClusterTest extends ChangingCluster {
                     int end = at + (int) sent.getEntries(i).getDataLen();
                     String entry = sent.getData().substring(at, end).toStringUtf8();
                     at = end;
-                    for (String client : clients.stream().filter(entry::contains).toList()) {
+                    for (String client :
+                            clients.stream().filter(entry::contains).toList()) {
                         Long previous = lastWrites.put(client, sent.getPrevLogIndex() + i + 1);
                         assertTrue(previous == null || previous <= noticed, "no notice has come for " + previous);
                     }
