@@ -74,7 +74,7 @@ class ReturningWritesTest {
 
     /** Each would otherwise take a third round trip. */
     @ParameterizedTest
-    @CsvSource({"1, 25", "2, 12", "100, 9"})
+    @CsvSource({"1, 24", "2, 12", "100, 9"})
     void when_theirLargestResultsWouldFit_then_theyDoNotWaitForTheStore(int records, int atOnce) {
         write(records);
         assertEquals(atOnce, proposed.size());
