@@ -156,9 +156,7 @@ final class TortureRun {
 
     private void delay(LocalCluster cluster) {
         if (isDistant()) {
-            DelayLine.missing().ifPresent(reason -> {
-                throw new IllegalStateException("links cannot be delayed: " + reason);
-            });
+            DelayLine.require("links cannot be delayed");
             cluster.links().orElseThrow().delayBy(distance);
             cluster.nodes().forEach(node -> node.wrap(SlowSync.wrapper(distance.sync())));
             String delays =

@@ -93,9 +93,7 @@ public final class FailoverCommand extends Benchmark {
             });
         }
         if (roundTripMillis > 0) {
-            DelayLine.missing().ifPresent(why -> {
-                throw new IllegalStateException("--round-trip is not possible: " + why);
-            });
+            DelayLine.require("--round-trip is not possible");
         }
         Set<Failure> failures = failures();
         Own.NETWORK.missing().ifPresent(why -> {

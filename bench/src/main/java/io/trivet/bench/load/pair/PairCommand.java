@@ -141,9 +141,7 @@ public final class PairCommand extends Benchmark {
         builds.add(0, judged == null ? new Build("this checkout", ProjectRoot.find()) : Build.named(judged));
         Machines machines = new Machines(nodes, Duration.ofMillis(roundTripMillis), Duration.ofMillis(syncDelayMillis));
         if (machines.areApart()) {
-            DelayLine.missing().ifPresent(reason -> {
-                throw new IllegalStateException("--round-trip is not possible: " + reason);
-            });
+            DelayLine.require("--round-trip is not possible");
         }
         Files.deleteIfExists(directory().resolve(Report.RESULT));
         Path clusters = directory().resolve("pair-clusters");

@@ -28,6 +28,13 @@ public final class DelayLine {
                 .or(PROGRAM::missing);
     }
 
+    /** @throws IllegalStateException with this problem and its reason, if something is {@link #missing} */
+    public static void require(String problem) {
+        missing().ifPresent(reason -> {
+            throw new IllegalStateException(problem + ": " + reason);
+        });
+    }
+
     /** Delays a node's packets to these hosts. A node can have only one delay line. */
     static void install(Namespaces namespaces, int node, List<String> hosts, Duration delay) {
         String micros = Long.toString(TimeUnit.MICROSECONDS.convert(delay));
