@@ -92,7 +92,7 @@ final class Results {
         return Figure.JUDGED.stream().filter(measured::containsKey).toList();
     }
 
-    /** Returns the judged figures that lines have whatever their workload. */
+    /** Returns the judged figures that the lines of all workloads have. */
     private List<Figure> perOperation() {
         return judged(lines.firstEntry().getKey()).stream()
                 .filter(figure -> figure != Figure.EVENT_LAG_MILLIS)

@@ -25,10 +25,10 @@ public final class Pace {
     /** Longer than a collection or a busy CPU delays a response, and far shorter than an election timeout or a TTL. */
     public static final Duration SLACK = Duration.ofMillis(50);
 
-    /** About the CPU time that the members spend on a batch, whatever its size. A shorter wait pays if a call joins. */
+    /** About the CPU time that the members spend on a batch of any size. A shorter wait pays if a call joins. */
     private static final long BATCH_NANOS = 500_000;
 
-    /** So does a wait of this fraction of the latency, if it saves a call the wait for another sync. */
+    /** A wait of the latency divided by this number pays too, if it saves a call the wait for another sync. */
     private static final int CLOSE_DIVISOR = 12;
 
     /** The most batches per round trip under pressure. JRaft has as many messages in flight to a member. */
@@ -65,10 +65,10 @@ public final class Pace {
     private int inFlight;
     private long sentAt;
 
-    /** That of the last batch that was responded to. */
+    /** The latency of the last batch that got a response, in nanoseconds. */
     private long latency;
 
-    /** Since when batches are in flight without a response. */
+    /** The time of the last response, or of the first batch after an idle period if that is later. */
     private long silentSince;
 
     /** @param alarm wakes the owner when a batch that waits only for the time may go */

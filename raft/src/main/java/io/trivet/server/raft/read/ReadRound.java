@@ -29,7 +29,7 @@ final class ReadRound implements ReadBarrier.Round {
     private final BooleanSupplier stopped;
     private final long leaderTimeoutNanos;
 
-    /** Each ends a running round. */
+    /** The tasks that abort the running rounds. */
     private final Set<Runnable> aborts = ConcurrentHashMap.newKeySet();
 
     private volatile boolean hadLeader;

@@ -84,7 +84,7 @@ class WriteQueueDistanceTest extends WriteQueueFixture {
         assertTrue(latencies.getAverage() < millis, () -> "expected under " + millis + ": " + latencies);
     }
 
-    /** A busy disk costs half a sync on average, whatever the queue does. */
+    /** A busy disk costs half a sync on average, with any queue. */
     private double bestLatency() {
         return network + 1.5 * sync;
     }
