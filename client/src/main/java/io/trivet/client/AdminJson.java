@@ -12,6 +12,7 @@ import io.trivet.client.admin.LockList;
 import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.Quota;
 import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
@@ -303,6 +304,19 @@ final class AdminJson {
                 json.path("keys").asLong(),
                 json.path("bytes").asLong(),
                 json.path("history_bytes").asLong());
+    }
+
+    static Quota quota(JsonNode json) {
+        return new Quota(
+                Json.key(json, "prefix"),
+                limit(json.path("max_bytes")),
+                limit(json.path("max_keys")),
+                json.path("bytes").asLong(),
+                json.path("keys").asLong());
+    }
+
+    private static @Nullable Long limit(JsonNode json) {
+        return json.isNumber() ? json.asLong() : null;
     }
 
     static <T> List<T> all(JsonNode list, Function<JsonNode, T> type) {

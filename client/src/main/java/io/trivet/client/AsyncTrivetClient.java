@@ -10,6 +10,7 @@ import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.LogPage;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.Quota;
 import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
@@ -68,6 +69,8 @@ public final class AsyncTrivetClient {
     private static final String LOG_LEVEL = "/v1/log-level";
     private static final String LEASES = "/v1/leases";
     private static final String LOCKS = "/v1/locks";
+    private static final String HISTORY = "/v1/history";
+    private static final String QUOTAS = "/v1/quotas";
     private static final String SNAPSHOT = "/v1/snapshot";
     private static final String REQUIREMENT = "/v1/auth/requirement";
     private static final String TOKENS = "/v1/auth/tokens";
@@ -316,22 +319,23 @@ public final class AsyncTrivetClient {
     }
 
     public CompletableFuture<Page> next(Page page) {
-        return next(page, AsyncTrivetClient::page);
+        return next(RECORDS, page.next(), AsyncTrivetClient::page);
     }
 
     /** Returns the next page of {@link #listWithLocks}. */
     public CompletableFuture<Page.WithLocks> nextWithLocks(Page page) {
-        return next(page, AsyncTrivetClient::pageWithLocks);
+        return next(RECORDS, page.next(), AsyncTrivetClient::pageWithLocks);
     }
 
-    private <T> CompletableFuture<T> next(Page page, BiFunction<JsonNode, String, T> parser) {
-        if (page.next() == null) {
+    private <T> CompletableFuture<T> next(
+            String path, @Nullable String cursor, BiFunction<JsonNode, String, T> parser) {
+        if (cursor == null) {
             throw new IllegalArgumentException("this is the last page");
         }
-        String[] next = page.next().split(":", 2);
+        String[] next = cursor.split(":", 2);
         String[] head = next[0].split("@", 2);
         int limit = Integer.parseInt(head[0]);
-        Call call = reading(RECORDS).query("cursor", next[1]).boundTo(head.length > 1 ? head[1] : "", "compacted");
+        Call call = reading(path).query("cursor", next[1]).boundTo(head.length > 1 ? head[1] : "", "compacted");
         return readPage(limit == 0 ? call : call.query("limit", head[0]), limit, parser);
     }
 
@@ -352,6 +356,33 @@ public final class AsyncTrivetClient {
                 Json.records(json.path("items")),
                 Json.keys(json, "prefixes"),
                 cursor == null ? null : beforeCursor + cursor);
+    }
+
+    public CompletableFuture<History> history(String key) {
+        return history(key, o -> {});
+    }
+
+    public CompletableFuture<History> history(String key, Consumer<HistoryOptions> options) {
+        return history("key", key, options);
+    }
+
+    public CompletableFuture<History> historyOfPrefix(String prefix) {
+        return historyOfPrefix(prefix, o -> {});
+    }
+
+    public CompletableFuture<History> historyOfPrefix(String prefix, Consumer<HistoryOptions> options) {
+        return history("prefix", prefix, options);
+    }
+
+    private CompletableFuture<History> history(String parameter, String keys, Consumer<HistoryOptions> options) {
+        HistoryOptions chosen = filled(new HistoryOptions(), options);
+        Call call = new Call(Kind.READ, "GET", HISTORY, chosen.timeoutOr(timeout)).query(parameter, Keys.bytes(keys));
+        chosen.addTo(call);
+        return readPage(call, chosen.limit(), Json::history);
+    }
+
+    public CompletableFuture<History> next(History page) {
+        return next(HISTORY, page.next(), Json::history);
     }
 
     public CompletableFuture<Long> count(Range range) {
@@ -470,6 +501,29 @@ public final class AsyncTrivetClient {
                 .withoutTimeoutParameter();
         chosen.addTo(call);
         return send(call, AdminJson::usage);
+    }
+
+    public CompletableFuture<List<Quota>> quotas() {
+        return read(QUOTAS, json -> AdminJson.all(json.path("quotas"), AdminJson::quota));
+    }
+
+    public CompletableFuture<Quota> setQuota(String prefix, @Nullable Long maxBytes, @Nullable Long maxKeys) {
+        ObjectNode limits = Json.object();
+        if (maxBytes != null) {
+            limits.put("max_bytes", maxBytes);
+        }
+        if (maxKeys != null) {
+            limits.put("max_keys", maxKeys);
+        }
+        return send(quotaWrite("PUT", prefix).body(Json.bytes(limits)), AdminJson::quota);
+    }
+
+    public CompletableFuture<Boolean> removeQuota(String prefix) {
+        return exchange(quotaWrite("DELETE", prefix), response -> wasThere(response, "quota_not_found"));
+    }
+
+    private Call quotaWrite(String method, String prefix) {
+        return write(method, QUOTAS, new WriteOptions()).query("prefix", Keys.bytes(prefix));
     }
 
     public CompletableFuture<ClusterStatus> status() {

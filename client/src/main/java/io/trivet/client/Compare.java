@@ -54,21 +54,35 @@ public final class Compare {
 
     /** Compares the revision of the record's last write. */
     public static Compare modRevision(String key, Relation relation, long revision) {
-        return number(key, "mod_revision", relation, revision);
+        return number(about(key), "mod_revision", relation, revision);
     }
 
     /** Compares the revision that created the key, which for a lock is its fencing token. */
     public static Compare createRevision(String key, Relation relation, long revision) {
-        return number(key, "create_revision", relation, revision);
+        return number(about(key), "create_revision", relation, revision);
     }
 
     /** Compares the number of writes since the key was created. */
     public static Compare version(String key, Relation relation, long version) {
-        return number(key, "version", relation, version);
+        return number(about(key), "version", relation, version);
     }
 
-    private static Compare number(String key, String field, Relation relation, long number) {
-        ObjectNode json = about(key);
+    /**
+     * Holds if a range has the same records as in an earlier list: none was written, created or deleted since.
+     *
+     * @param revision the {@linkplain Page#revision revision} of that list
+     * @param records the number of its records, on all its pages
+     */
+    public static Compare unchanged(Range range, long revision, long records) {
+        ObjectNode json = Json.object();
+        range.forEach((name, bound) -> Json.put(json, name, bound));
+        if (json.isEmpty()) {
+            json.put("prefix", "");
+        }
+        return number(json.put("count", records), "mod_revision", Relation.LE, revision);
+    }
+
+    private static Compare number(ObjectNode json, String field, Relation relation, long number) {
         if (relation == Relation.EQ) {
             json.put(field, number);
         } else {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,29 @@ final class Json {
 
     static List<KeyValue> records(JsonNode list) {
         return AdminJson.all(list, Json::record);
+    }
+
+    /** @param beforeCursor what {@link History#next} has before the node's cursor */
+    static History history(JsonNode json, String beforeCursor) {
+        String cursor = json.path("cursor").textValue();
+        return new History(
+                json.path("revision").asLong(),
+                AdminJson.all(json.path("items"), Json::change),
+                json.path("compacted_revision").asLong(),
+                instant(json.path("compacted_time").textValue()),
+                cursor == null ? null : beforeCursor + cursor);
+    }
+
+    private static History.Change change(JsonNode json) {
+        WatchEvent.Type type =
+                WatchEvent.Type.valueOf(json.path("type").asText().toUpperCase(Locale.ROOT));
+        return new History.Change(
+                json.path("revision").asLong(),
+                instant(json.path("time").textValue()),
+                json.path("author").textValue(),
+                type,
+                key(json, "key"),
+                type == WatchEvent.Type.PUT ? record(json) : null);
     }
 
     static @Nullable Instant instant(@Nullable String text) {

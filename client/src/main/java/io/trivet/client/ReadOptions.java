@@ -2,6 +2,7 @@ package io.trivet.client;
 
 import io.trivet.client.http.Call;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of these options
  */
-public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOptions, ListOptions {
+public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOptions, HistoryOptions, ListOptions {
     private final Map<String, String> query = new TreeMap<>();
     private long minRevision;
     private @Nullable Duration timeout;
@@ -52,6 +53,14 @@ public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOp
         return query("revision", String.valueOf(revision));
     }
 
+    /**
+     * Reads the state that the store had at a time, by its leaders' wall clocks. The call fails with the code {@code compacted} if the
+     * history does not reach back that far.
+     */
+    public T at(Instant time) {
+        return query("at", time.toString());
+    }
+
     /** Sets the call's timeout, which includes all its retries. */
     public T timeout(Duration newTimeout) {
         timeout = Objects.requireNonNull(newTimeout, "timeout");
@@ -59,7 +68,7 @@ public abstract sealed class ReadOptions<T extends ReadOptions<T>> permits GetOp
     }
 
     boolean readsThePast() {
-        return query.containsKey("revision");
+        return query.containsKey("revision") || query.containsKey("at");
     }
 
     Duration timeoutOr(Duration otherwise) {

@@ -12,6 +12,7 @@ import io.trivet.client.admin.LogLevels;
 import io.trivet.client.admin.LogPage;
 import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Permission;
+import io.trivet.client.admin.Quota;
 import io.trivet.client.admin.StoreUsage;
 import io.trivet.client.admin.Takeover;
 import io.trivet.client.admin.Token;
@@ -197,6 +198,35 @@ public final class TrivetClient implements AutoCloseable {
                 .flatMap(page -> page.orElseThrow().items().stream());
     }
 
+    /** Returns the first page of a key's changes, newest first, with their times and authors. */
+    public History history(String key) {
+        return history(key, o -> {});
+    }
+
+    /** Returns the first page of a key's changes, with options such as the page size. */
+    public History history(String key, Consumer<HistoryOptions> options) {
+        return read(calls.history(key, options));
+    }
+
+    /** Returns the first page of the changes of all keys with a prefix, newest first. */
+    public History historyOfPrefix(String prefix) {
+        return historyOfPrefix(prefix, o -> {});
+    }
+
+    /** Returns the first page of the changes under a prefix, with options such as the page size. */
+    public History historyOfPrefix(String prefix, Consumer<HistoryOptions> options) {
+        return read(calls.historyOfPrefix(prefix, options));
+    }
+
+    /**
+     * Returns the next page, with older changes. It fails with the code {@code compacted} if the cluster was restored or replaced.
+     *
+     * @throws IllegalArgumentException if this is the last page
+     */
+    public History next(History page) {
+        return read(calls.next(page));
+    }
+
     /** Returns the number of records in a range. */
     public long count(Range range) {
         return count(range, o -> {});
@@ -358,6 +388,27 @@ public final class TrivetClient implements AutoCloseable {
     /** Returns what fills the store, with options such as a stale read. It cannot read a past revision. */
     public StoreUsage usage(String prefix, int depth, int limit, Consumer<ReadOptions<?>> options) {
         return read(calls.usage(prefix, depth, limit, options));
+    }
+
+    /** Returns the quotas of the prefixes that the token may read, sorted by prefix. */
+    public List<Quota> quotas() {
+        return read(calls.quotas());
+    }
+
+    /**
+     * Limits the current records under a prefix, and replaces its earlier limits. A write that would grow it beyond them fails with the code
+     * {@code quota_exceeded}. It needs {@code admin}.
+     *
+     * @param maxBytes the limit on the total length of keys and values; null for none
+     * @param maxKeys the limit on the number of records; null for none. One of the two is required
+     */
+    public Quota setQuota(String prefix, @Nullable Long maxBytes, @Nullable Long maxKeys) {
+        return write(calls.setQuota(prefix, maxBytes, maxKeys));
+    }
+
+    /** Removes the quota of a prefix, and returns whether it had one. It needs {@code admin}. */
+    public boolean removeQuota(String prefix) {
+        return write(calls.removeQuota(prefix));
     }
 
     /** Returns the members and the leader, as one node sees them. Each node is tried once, until one knows a leader. */
