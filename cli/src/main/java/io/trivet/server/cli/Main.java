@@ -1,6 +1,7 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.cli.archive.ArchiveCommand;
+import io.trivet.server.cli.changes.ChangeCommands;
 import io.trivet.server.cli.migrate.MigrateCommand;
 import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.options.HelpRequest;
@@ -13,6 +14,7 @@ import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.setup.SetupCommand;
 import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.cli.takeover.TakeoverCommand;
+import io.trivet.server.cli.teams.TeamCommands;
 import io.trivet.server.cli.transfer.ExportCommand;
 import io.trivet.server.cli.transfer.ImportCommand;
 import io.trivet.server.cli.usage.UsageCommand;
@@ -152,6 +154,8 @@ public final class Main extends CommandGroup {
      */
     private static CommandLine commandLine(Terminal terminal, String... arguments) {
         List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
+        withTerminal.addAll(ChangeCommands.of(terminal));
+        withTerminal.addAll(TeamCommands.of(terminal));
         withTerminal.add(new ExportCommand(terminal));
         withTerminal.add(new ImportCommand(terminal));
         withTerminal.add(new UsageCommand(terminal));
