@@ -21,12 +21,13 @@ import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
+import io.trivet.statemachine.quota.Quota;
+import io.trivet.statemachine.quota.Quotas;
 import io.trivet.statemachine.storage.CurrentRecords;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.StoreState;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -59,6 +60,7 @@ final class Applier {
     private final Leases leases;
     private final LockWaiters waiters;
     private final Tokens tokens;
+    private final Quotas quotas;
     private volatile @Nullable Throwable failure;
 
     /** @param invalidateBefore receives the index of an entry that changes records without writing history, before it is visible */
@@ -77,6 +79,7 @@ final class Applier {
         this.outcomes = new KeptOutcomes(database, published.level(), MAX_OUTCOMES, MAX_OUTCOME_BYTES);
         this.waiters = new LockWaiters(database);
         this.tokens = new Tokens(database);
+        this.quotas = new Quotas(database);
         tokens.estimateWallDeadlines(published.state().wallMillis(), leases.time());
         published.publish(tokens.all());
     }
@@ -128,7 +131,7 @@ final class Applier {
     }
 
     private ApplyBatch batch(LongConsumer progress) {
-        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, orders, progress);
+        return new ApplyBatch(database, latest, published, outcomes, leases, waiters, tokens, quotas, orders, progress);
     }
 
     /** See {@link LockWaiters#count}. */
@@ -250,7 +253,7 @@ final class Applier {
         if (key == null) {
             return underLock(write, index, pending);
         }
-        KeptOutcomes.Kept kept = pending.kept(key.value());
+        KeptOutcomes.Kept kept = pending.kept(key);
         if (kept != null) {
             return replayed(write.command(), key, kept, pending);
         }
@@ -264,12 +267,14 @@ final class Applier {
     private static boolean isKept(Outcome outcome) {
         return outcome instanceof Outcome.NotPossible notPossible
                 ? notPossible.reason() == Reason.LEASE_NOT_FOUND || notPossible.reason() == Reason.LOCK_LOST
-                : !(outcome instanceof Outcome.LockHeld || outcome instanceof Outcome.LockQueued);
+                : !(outcome instanceof Outcome.LockHeld
+                        || outcome instanceof Outcome.LockQueued
+                        || outcome instanceof Outcome.OverQuota);
     }
 
     private static Outcome replayed(Command command, IdempotencyKey key, KeptOutcomes.Kept kept, ApplyBatch pending) {
         long revision = pending.state().revision();
-        if (!Arrays.equals(kept.digest(), key.digest())) {
+        if (!key.isSameRequest(kept.key())) {
             return new Outcome.KeyReused(revision);
         }
         Outcome before = kept.outcome();
@@ -327,6 +332,7 @@ final class Applier {
             case Command.StoreWallDeadlines deadlines -> new TokenChanges(pending).store(deadlines);
             case Command.RequireTokens require -> new AccountChanges(pending).require(require);
             case Command.ChangeAccounts change -> new AccountChanges(pending).change(change, index);
+            case Command.SetQuota limits -> setQuota(limits, pending);
             case Command.ChangeMembers change -> changeMembers(change.membership(), index, pending);
             case Command.RaiseLevel raise -> raiseLevel(raise.level(), pending);
             default -> throw new AssertionError(command);
@@ -339,6 +345,7 @@ final class Applier {
                 || command instanceof Command.Expire
                 || command instanceof Command.TakeOver
                 || command instanceof Command.Migrate
+                || command instanceof Command.SetQuota
                 || (command instanceof Command.Transaction transaction && transaction.hasRange());
     }
 
@@ -354,8 +361,8 @@ final class Applier {
         if (Lifetime.level(put.lifetime()) > Level.OLDEST || pending.expires(put.key())) {
             return putWithLifetime(put, pending);
         }
-        pending.put(put.key(), put.contentType(), put.value());
-        return new Outcome.Written(pending.state().revision(), modRevision == 0);
+        Outcome refusal = pending.put(put.key(), put.contentType(), put.value());
+        return refusal != null ? refusal : new Outcome.Written(pending.state().revision(), modRevision == 0);
     }
 
     private static Outcome putWithLifetime(Command.Put put, ApplyBatch pending) {
@@ -377,6 +384,14 @@ final class Applier {
             pending.delete(delete.key());
         }
         return new Outcome.Deleted(pending.state().revision(), modRevision != 0);
+    }
+
+    private static Outcome setQuota(Command.SetQuota limits, ApplyBatch pending) {
+        Quota quota = pending.setQuota(limits);
+        if (quota == null) {
+            return pending.rejected(limits.isRemoval() ? Reason.QUOTA_NOT_FOUND : Reason.TOO_MANY_QUOTAS);
+        }
+        return new Outcome.QuotaWritten(pending.state().revision(), quota);
     }
 
     private static Outcome changeMembers(Membership next, long index, ApplyBatch pending) {

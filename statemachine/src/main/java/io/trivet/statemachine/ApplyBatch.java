@@ -29,6 +29,9 @@ import io.trivet.statemachine.list.RangeCounts;
 import io.trivet.statemachine.outcome.KeptOutcomes;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
+import io.trivet.statemachine.quota.Growth;
+import io.trivet.statemachine.quota.Quota;
+import io.trivet.statemachine.quota.Quotas;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.CompactedDeletions;
 import io.trivet.statemachine.storage.CurrentRecords;
@@ -38,10 +41,13 @@ import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Family;
+import io.trivet.statemachine.storage.HourlyRevisions;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.RevisionTimes;
+import io.trivet.statemachine.storage.Stamp;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
 import java.lang.ref.WeakReference;
@@ -74,6 +80,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final LongValues values;
     private final Locking locking;
     private final Tokens tokens;
+    private final Quotas quotas;
     private final AppliedOrders orders;
     private final LongConsumer progress;
     private final Map<KeyBytes, Row> changed = new HashMap<>();
@@ -114,6 +121,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     /** Whether the current write carries {@link TokenVersion#ROOT}. */
     private boolean isByRoot;
 
+    /** The {@link Stamp#author} of the current write's revisions. */
+    private String author = "";
+
     /** @param progress as in {@link Store#apply(List, java.util.function.IntPredicate, LongConsumer)} */
     ApplyBatch(
             Database database,
@@ -123,11 +133,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             Leases leases,
             LockWaiters waiters,
             Tokens tokens,
+            Quotas quotas,
             AppliedOrders orders,
             LongConsumer progress) {
         this.progress = progress;
         this.outcomes = outcomes;
         this.tokens = tokens;
+        this.quotas = quotas;
         this.orders = orders;
         this.leases = leases;
         this.locking = new Locking(this, waiters);
@@ -156,6 +168,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         entryIndex = entry.index();
         long clock = proposal.wallMillis();
         now = level >= Level.CLUSTER_TIME ? clock : Math.max(state.wallMillis(), clock);
+        if (now < state.wallMillis() && level >= Level.STAMPS) {
+            RevisionTimes.stepBackAfter(batch, state.revision());
+        }
         if (proposal.clusterMillis() > 0) {
             leases.begin(batch, proposal.clusterMillis(), entry.term(), level);
         }
@@ -182,7 +197,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         TokenVersion allowing = write.token();
         isByRoot = TokenVersion.ROOT.equals(allowing);
         token = isByRoot ? null : allowing;
+        author = allowing == null || write.command() instanceof Command.Migrate ? "" : tokens.author(allowing);
         return tokens.allow(write, leases.time());
+    }
+
+    /** Continues the revision of an author, after a crash. */
+    void continueAs(String name) {
+        author = name;
     }
 
     /** The tokens, users and roles. Changes to them go into {@link #batch}. */
@@ -251,13 +272,16 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return RecordCodec.expires(currentRow(key));
     }
 
-    /** Writes the key's record at a new revision. */
-    void put(byte[] key, String contentType, byte[] value) {
+    /** Writes the key's record at a new revision. Returns the refusal if that would exceed a quota, and otherwise null. */
+    @Nullable Outcome put(byte[] key, String contentType, byte[] value) {
         byte[] previous = currentRow(key);
         KeyDraft draft = new KeyDraft(key, previous, previous);
-        long revision = nextRevision(previous == null ? 1 : 0);
-        putInto(draft, revision, contentType, value, Lifetime.FOREVER);
-        write(draft, revision, 0);
+        putInto(draft, state.revision() + 1, contentType, value, Lifetime.FOREVER);
+        Outcome refusal = quotas.isEmpty() ? null : overQuota(growth(List.of(draft)));
+        if (refusal == null) {
+            write(draft, nextRevision(previous == null ? 1 : 0), 0);
+        }
+        return refusal;
     }
 
     /** Deletes the key's record, which must exist, at a new revision. */
@@ -276,12 +300,38 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return capacity;
     }
 
+    /** What these changes would do to the quotas. */
+    Growth growth(Collection<KeyDraft> drafts) {
+        Growth growth = new Growth(quotas);
+        if (!quotas.isEmpty()) {
+            drafts.forEach(draft -> count(growth, draft.key, draft.before, draft.row));
+        }
+        return growth;
+    }
+
+    /** Adds a change to a growth. The deletion of a lock that has waiters frees nothing, as the next one gets its place. */
+    void count(Growth growth, byte[] key, byte @Nullable [] previous, byte @Nullable [] row) {
+        growth.add(key, previous, row == null && locking.hasWaiters(key) ? previous : row);
+    }
+
+    /** The refusal of changes that would exceed a quota; null if they fit. */
+    @Nullable Outcome overQuota(Growth growth) {
+        Quota exceeded = growth.exceeded();
+        return exceeded == null ? null : new Outcome.OverQuota(state.revision(), exceeded);
+    }
+
+    /** Sets or removes a quota, and returns it; null if that is not possible. Requires {@link #isWritten}. */
+    @Nullable Quota setQuota(Command.SetQuota limits) {
+        return limits.isRemoval() ? quotas.remove(limits.prefix()) : quotas.set(limits, database, this::reportProgress);
+    }
+
     /** Writes all changes of a transaction at one new revision. */
     void change(Collection<KeyDraft> changes) {
+        Growth growth = growth(changes);
         long revision = nextRevision(0);
         int ordinal = 0;
         for (KeyDraft change : changes) {
-            changeKey(change, revision, ordinal++);
+            changeKey(change, revision, ordinal++, growth);
         }
     }
 
@@ -292,6 +342,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
      * @param changes in the order of their steps
      */
     void changeAndSweep(Collection<KeyDraft> changes, Collection<Sweep> sweeps) {
+        Growth growth = growth(changes);
         long revision = nextRevision(0);
         Deque<Sweep> later = new ArrayDeque<>(sweeps.stream()
                 .filter(sweep -> sweep.records > 0)
@@ -301,10 +352,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         int ordinal = 0;
         for (KeyDraft change : changes) {
             ordinal = place(later, change.step, ordinal, parts);
-            changeKey(change, revision, ordinal++);
+            changeKey(change, revision, ordinal++, growth);
         }
         place(later, Integer.MAX_VALUE, ordinal, parts);
-        deletion = new LargeDeletion(parts);
+        deletion = new LargeDeletion(parts, author);
     }
 
     /** Turns the sweeps before a step into parts, from an ordinal on. Returns the next ordinal. */
@@ -318,12 +369,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         return next;
     }
 
-    private void changeKey(KeyDraft change, long revision, int ordinal) {
+    /** @param growth has all changes of the revision that are not written yet, and may add data */
+    private void changeKey(KeyDraft change, long revision, int ordinal, Growth growth) {
         if (ordinal > 0) { // a write of one key pays nothing
             reportProgress();
         }
         if (change.row == null) {
-            locking.handOver(change, revision);
+            locking.handOver(change, revision, growth);
         }
         state = state.withKeys(state.keys() + (change.row == null ? 0 : 1) - (change.before == null ? 0 : 1));
         write(change, revision, ordinal);
@@ -331,7 +383,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
 
     /** Deletes a record as a further change of the current revision. */
     void deleteAt(byte[] key, byte[] row, int ordinal) {
-        changeKey(new KeyDraft(key, row, null), state.revision(), ordinal);
+        changeKey(new KeyDraft(key, row, null), state.revision(), ordinal, new Growth(quotas));
     }
 
     /** Deletes the records of the current entry's sweeps, if it has any, and then makes the entry visible. */
@@ -369,6 +421,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     void skipTo(long revision) {
         state = new StoreState(
                 state.appliedIndex(), state.appliedTerm(), revision, revision, state.wallMillis(), state.keys());
+        if (level >= Level.STAMPS) {
+            RevisionTimes.beginAt(batch, new RevisionTimes.Moment(revision, now));
+        }
     }
 
     /**
@@ -414,7 +469,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     private void write(KeyDraft draft, long revision, int ordinal) {
-        Change change = new Change(draft.kind(), draft.key, draft.before);
+        Stamp stamp = ordinal == 0 && level >= Level.STAMPS ? new Stamp(now, author) : null;
+        Change change = new Change(draft.kind(), draft.key, draft.before, stamp);
         change.write(batch, revision, ordinal);
         supersededBytes += RecordCodec.bytesApart(draft.before);
         byte[] row = draft.row != null && ordinal > 0 ? RecordCodec.withOrdinal(draft.row, ordinal) : draft.row;
@@ -437,6 +493,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             batch.put(Family.LATEST, key, row);
         }
         leases.replaced(batch, key, previous, row);
+        quotas.replaced(key, previous, row);
         orders.replaced(key, previous, row);
         if (level >= Level.LOCK_INDEX) {
             LockIndex.replaced(batch, key, previous, row);
@@ -509,7 +566,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     }
 
     /** The stored outcome of an earlier write with this idempotency key; null when there is none. */
-    KeptOutcomes.@Nullable Kept kept(byte[] key) {
+    KeptOutcomes.@Nullable Kept kept(IdempotencyKey key) {
         return outcomes.find(key, ageClock());
     }
 
@@ -521,6 +578,13 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     void expireOutcomes() {
         if (level >= Level.OUTCOME_EXPIRY) {
             outcomes.expire(batch, ageClock());
+        }
+    }
+
+    /** Notes that the store has reached its revision by the cluster's time. Requires {@link #isWritten}. */
+    void noteHour() {
+        if (level >= Level.STAMPS) {
+            HourlyRevisions.note(database, batch, leases.time().millis(), state);
         }
     }
 
@@ -548,11 +612,15 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
      */
     void raiseLevel(int raised) {
         outcomes.raiseLevel(batch, level, raised, leases.time().millis());
-        level = raised;
-        Meta.putLevel(batch, raised);
         if (raised >= Level.FIRST_REVISION && state.revision() == 0) {
             nextRevision(0);
         }
+        if (level < Level.STAMPS && raised >= Level.STAMPS) {
+            boolean wasAlwaysEmpty = state.revision() == 1 && state.keys() == 0;
+            RevisionTimes.beginAt(batch, new RevisionTimes.Moment(state.revision(), wasAlwaysEmpty ? 0 : now));
+        }
+        level = raised;
+        Meta.putLevel(batch, raised);
     }
 
     /**
@@ -566,6 +634,10 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
             Compaction.summarize(database, this, first, revision + 1);
         } else {
             CompactedDeletions.clear(batch);
+        }
+        if (level >= Level.STAMPS) {
+            RevisionTimes.compact(database, batch, revision);
+            HourlyRevisions.compact(database, batch, revision);
         }
         state = state.withCompactedRevision(revision);
         Compaction.delete(database, this, first);
@@ -616,6 +688,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private void writeRows() {
         Meta.putState(batch, state);
         leases.write(batch);
+        quotas.write(batch);
         published.announce(state.revision());
         latest.write(batch, changed.values(), this::reportProgress);
     }

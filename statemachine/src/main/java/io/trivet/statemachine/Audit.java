@@ -5,6 +5,7 @@ import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.disk.Worker;
 import io.trivet.statemachine.expiry.ExpiryAudit;
+import io.trivet.statemachine.quota.Quotas;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.Cursor;
@@ -15,6 +16,7 @@ import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.LongValues;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.RevisionTimes;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.SupersededValues;
 import io.trivet.statemachine.storage.Version;
@@ -44,6 +46,7 @@ final class Audit {
     private final View view;
     private final StoreState state;
     private final LongConsumer progress;
+    private final RevisionTimes.@Nullable Moment oldestTime;
 
     /** Whether revision 1 may have no change, as in a store that reached it without a write. */
     private final boolean mayBeginEmpty;
@@ -73,6 +76,7 @@ final class Audit {
         this.progress = progress;
         this.view = view;
         this.state = Meta.state(view);
+        this.oldestTime = RevisionTimes.oldest(view);
         this.mayBeginEmpty = Meta.level(view) >= Level.FIRST_REVISION;
     }
 
@@ -87,6 +91,7 @@ final class Audit {
             require(keys == state.keys(), "it has " + keys + " keys and counts " + state.keys());
             auditChanges();
             auditHistory();
+            Quotas.audit(view);
             values.await();
         } catch (IOException e) {
             throw new StoreException("the audit was interrupted", e);
@@ -184,6 +189,10 @@ final class Audit {
     }
 
     private void auditChange(long revision, int ordinal, Change change) {
+        boolean needsStamp = ordinal == 0 && oldestTime != null && revision > oldestTime.revision();
+        require(
+                needsStamp == (change.stamp() != null),
+                "the time of revision " + revision + " is not where it should be");
         byte[] previous = change.previous();
         if (previous != null) {
             boolean earlier = Version.of(previous).modRevision() < revision;

@@ -43,6 +43,7 @@ final class Expiration {
 
     /** Deletes what has expired. All of it must be in the database. */
     Outcome expire(Command.Expire expire) {
+        batch.noteHour();
         batch.indexOlderLocks();
         batch.expireTokens();
         batch.expireOutcomes();

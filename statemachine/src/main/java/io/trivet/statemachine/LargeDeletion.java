@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * than fit into memory, so they are written in {@linkplain ApplyBatch#writeStep steps}. The first step has everything
  * else of the entry, and this plan. The last one deletes the plan. So a store that has a plan when it is opened has
  * crashed in between, and can finish the revision without its log. Runs on the apply thread.
+ *
+ * @param author of the revision, whose first change may be in a later step
  */
-record LargeDeletion(List<Part> parts) {
+record LargeDeletion(List<Part> parts, String author) {
     private static final int VERSION = 1;
     private static final int PART_BYTES = 4 * Integer.BYTES;
 
@@ -41,8 +43,9 @@ record LargeDeletion(List<Part> parts) {
         ByteReader in = new ByteReader(row, "the plan of a large deletion");
         in.version(VERSION);
         List<Part> parts = in.list(PART_BYTES, one -> new Part(one.bytes(), one.bytes(), one.size(), one.size()));
+        String author = in.text();
         in.end();
-        return new LargeDeletion(parts);
+        return new LargeDeletion(parts, author);
     }
 
     byte[] encode() {
@@ -54,11 +57,13 @@ record LargeDeletion(List<Part> parts) {
                                 .bytes(part.last())
                                 .count(part.ordinal())
                                 .count(part.records()))
+                .text(author)
                 .toBytes();
     }
 
     /** Writes all steps that are left. The entry must be {@linkplain ApplyBatch#advance marked as applied}. */
     void run(Database database, ApplyBatch pending) {
+        pending.continueAs(author);
         pending.batch().put(Family.META, Meta.DELETING, encode());
         pending.writeStep();
         for (Part part : parts) {

@@ -7,6 +7,7 @@ import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
+import io.trivet.statemachine.quota.Growth;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
@@ -21,6 +22,8 @@ import java.util.Objects;
  * gets the lock when its record is deleted. Used on the apply thread, for one {@link ApplyBatch}.
  */
 final class Locking {
+    private static final byte[] NO_VALUE = {};
+
     private final ApplyBatch batch;
     private final LockWaiters waiters;
 
@@ -35,6 +38,10 @@ final class Locking {
         return row != null && Version.of(row).createRevision() == fencingToken;
     }
 
+    boolean hasWaiters(byte[] key) {
+        return waiters.hasQueue(key);
+    }
+
     Outcome lock(Command.Lock lock) {
         LockRequest request = lock.request();
         if (request.lifetime() instanceof Lifetime.OfLease of && batch.leases().lease(of.lease()) == null) {
@@ -46,6 +53,10 @@ final class Locking {
         }
         Holder holder = RecordCodec.decodeWithoutValue(row).holder();
         if (holder != null && Arrays.equals(holder.ticket(), request.ticket())) {
+            LockRequest queued = waiters.find(lock.key(), request.ticket());
+            if (queued != null && RecordCodec.size(lock.key(), row) < lock.key().length + queued.value().length) {
+                return takeWithValue(lock, row, queued);
+            }
             waiters.remove(batch.batch(), lock.key(), request.ticket()); // if it was handed over
             return setExpiry(lock.key(), batch.record(row), request.lifetime(), request.ttl());
         } else if (lock.waits()) {
@@ -55,6 +66,17 @@ final class Locking {
         }
         waiters.remove(batch.batch(), lock.key(), request.ticket());
         return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(batch.record(row)));
+    }
+
+    /** Releases a lock that was handed over without its value. If that fits by now, the request keeps its place, and gets it again. */
+    private Outcome takeWithValue(Command.Lock lock, byte[] row, LockRequest queued) {
+        byte[] whole = RecordCodec.encode(batch.created(1, queued.contentType(), queued.value()));
+        Outcome refusal = batch.overQuota(batch.growth(List.of(new KeyDraft(lock.key(), row, whole))));
+        if (refusal != null) {
+            waiters.remove(batch.batch(), lock.key(), queued.ticket());
+        }
+        batch.delete(lock.key());
+        return refusal != null ? refusal : lock(lock);
     }
 
     private Outcome grant(byte[] key, LockRequest request) {
@@ -69,6 +91,10 @@ final class Locking {
         if (!batch.hasRoomFor(List.of(change))) {
             return batch.rejected(Reason.LEASE_FULL);
         }
+        Outcome refusal = batch.overQuota(batch.growth(List.of(change)));
+        if (refusal != null) {
+            return refusal;
+        }
         batch.change(List.of(change));
         return locked(created);
     }
@@ -81,18 +107,23 @@ final class Locking {
 
     /**
      * Hands a lock to the next waiter, at the revision that deletes its record. The grant is provisional until the
-     * waiter asks again.
+     * waiter asks again. A deletion cannot be refused, so a value that exceeds a quota is left out, and the waiter is refused when it asks.
      */
-    void handOver(KeyDraft deleted, long revision) {
+    void handOver(KeyDraft deleted, long revision, Growth growth) {
         LockWaiters.Next next = waiters.next(
                 batch.batch(), deleted.key, time(), token -> batch.tokens().isCurrent(token, time()));
         if (next != null) {
-            LockRequest request = next.request();
-            KeyRecord record = batch.created(revision, request.contentType(), request.value());
-            deleted.row = RecordCodec.encode(
-                    record.withExpiry(next.expiry(), 0, new Holder(request.ticket(), request.ttl())));
+            byte[] row = provisional(next, revision, next.request().value());
+            boolean fits = growth.tryReplace(deleted.key, Objects.requireNonNull(deleted.before), row);
+            deleted.row = fits ? row : provisional(next, revision, NO_VALUE);
             deleted.recreated = true;
         }
+    }
+
+    private byte[] provisional(LockWaiters.Next next, long revision, byte[] value) {
+        LockRequest request = next.request();
+        KeyRecord record = batch.created(revision, request.contentType(), value);
+        return RecordCodec.encode(record.withExpiry(next.expiry(), 0, new Holder(request.ticket(), request.ttl())));
     }
 
     Outcome renew(Command.RenewLock renew) {

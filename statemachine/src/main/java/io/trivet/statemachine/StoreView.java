@@ -10,6 +10,9 @@ import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.expiry.ExpiryRows;
 import io.trivet.statemachine.expiry.ExpiryRows.Due;
 import io.trivet.statemachine.expiry.Lease;
+import io.trivet.statemachine.history.HistoryPage;
+import io.trivet.statemachine.history.HistoryReader;
+import io.trivet.statemachine.history.HistoryRequest;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.list.Lister;
@@ -19,13 +22,19 @@ import io.trivet.statemachine.locks.LockList;
 import io.trivet.statemachine.locks.LockLister;
 import io.trivet.statemachine.locks.LockQuery;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.quota.Quota;
+import io.trivet.statemachine.quota.Quotas;
 import io.trivet.statemachine.storage.ClusterTime;
 import io.trivet.statemachine.storage.Database.View;
+import io.trivet.statemachine.storage.HourlyRevisions;
 import io.trivet.statemachine.storage.Meta;
 import io.trivet.statemachine.storage.Migration;
+import io.trivet.statemachine.storage.RevisionTimes;
 import io.trivet.statemachine.storage.StoreState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +72,34 @@ public final class StoreView {
     /** Reads a page of the changes from a revision on. Takes some milliseconds, as {@link #list} does. */
     public ChangesResult changes(ChangesRequest request) {
         return ChangeReader.read(view, request);
+    }
+
+    /** Reads a page of a range's changes, newest first. Its work is bounded, so it may end early. */
+    public HistoryPage history(HistoryRequest request) {
+        return HistoryReader.read(view, request);
+    }
+
+    /** See {@link RevisionTimes#revisionAt}. */
+    public OptionalLong revisionAt(long wallMillis) {
+        return RevisionTimes.revisionAt(view, wallMillis);
+    }
+
+    /** See {@link RevisionTimes#oldest}. */
+    public RevisionTimes.@Nullable Moment oldestMoment() {
+        return RevisionTimes.oldest(view);
+    }
+
+    /**
+     * A revision before which every state was replaced at least this long before the store's last {@link ClusterTime}; 0 if none is known.
+     * It knows the revisions at which a {@link Command.Expire} was applied, and their times to the hour.
+     */
+    public long revisionOlderThan(Duration age) {
+        return HourlyRevisions.reachedBy(view, time.millis() - age.toMillis());
+    }
+
+    /** All quotas, in the order of their prefixes. */
+    public List<Quota> quotas() {
+        return Quotas.all(view);
     }
 
     /** Runs a read-only transaction. */

@@ -21,6 +21,7 @@ import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.OperationResult.Item;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
+import io.trivet.statemachine.quota.Growth;
 import io.trivet.statemachine.storage.Cursor;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordCodec;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -184,13 +186,25 @@ final class TransactionRun {
             if (needsCapacity && !leasesHaveRoom(batch)) {
                 return new Outcome.NotPossible(revision - 1, Reason.LEASE_FULL, results.size() - 1);
             }
-            if (swept > 0) {
+            Outcome refusal = overQuota(batch);
+            if (refusal != null) {
+                return refusal;
+            } else if (swept > 0) {
                 batch.changeAndSweep(inOrder(), sweeps.all());
             } else {
                 batch.change(inOrder());
             }
         }
         return new Outcome.Transacted(hasChanges ? revision : revision - 1, succeeds, results);
+    }
+
+    /** The refusal of changes that would exceed a quota, or null. Sweeps may make the room, so they are read again if that is needed. */
+    private @Nullable Outcome overQuota(ApplyBatch target) {
+        Growth growth = target.growth(changed.values());
+        if (growth.exceeded() != null) {
+            walkSwept((key, row) -> target.count(growth, key, row, null));
+        }
+        return target.overQuota(growth);
     }
 
     /** Whether all leases stay within their limits. Sweeps may make the room, so they are read again if that is needed. */
@@ -201,15 +215,24 @@ final class TransactionRun {
         }
         Set<Long> used =
                 changed.values().stream().map(draft -> lease(draft.row)).collect(Collectors.toSet());
+        walkSwept((key, row) -> {
+            if (used.contains(lease(row))) {
+                capacity.replace(key, row, null);
+            }
+        });
+        return capacity.isEnough(target.level());
+    }
+
+    /** Walks the records that the sweeps delete. */
+    private void walkSwept(BiConsumer<byte[], byte[]> deleted) {
         for (Sweep sweep : sweeps.all()) {
             walkStored(sweep.range(), (key, row) -> {
-                if (!changed.containsKey(key) && used.contains(lease(row))) {
-                    capacity.replace(key, row, null);
+                if (!changed.containsKey(key)) {
+                    deleted.accept(key, row);
                 }
                 return true;
             });
         }
-        return capacity.isEnough(target.level());
     }
 
     private static long lease(byte @Nullable [] row) {
@@ -251,7 +274,9 @@ final class TransactionRun {
         beginPart();
         KeyRange range = comparison.range();
         boolean needsValue = comparison instanceof Comparison.ValueIs;
-        if (!comparison.hasRange()) {
+        if (comparison instanceof Comparison.CountIs count && comparison.hasRange()) {
+            return count.relation().holds(count(range), count.number());
+        } else if (!comparison.hasRange()) {
             byte[] row = records.currentRow(range.start());
             if (row == null) {
                 absent.add(range.start());
@@ -268,9 +293,22 @@ final class TransactionRun {
         return all && (!isEmpty[0] || holds(comparison, null));
     }
 
+    private long count(KeyRange range) {
+        long[] count = {0};
+        if (!range.isEmpty()) {
+            walkStored(range, (key, row) -> {
+                read(ROW_BYTES + key.length);
+                count[0]++;
+                return true;
+            });
+        }
+        return count[0];
+    }
+
     private static boolean holds(Comparison comparison, @Nullable KeyRecord record) {
         return switch (comparison) {
             case Comparison.Exists exists -> exists.exists() == (record != null);
+            case Comparison.CountIs count -> count.relation().holds(record == null ? 0 : 1, count.number());
             case Comparison.ValueIs value -> record != null && value.holds(record.value());
             case Comparison.NumberIs number ->
                 number.relation().holds(record == null ? 0 : number(record, number.field()), number.number());

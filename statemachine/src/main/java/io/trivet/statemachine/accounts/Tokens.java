@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** All tokens, including users, and the roles: in memory, and in rows of {@code meta}. The apply thread owns it. */
 public final class Tokens {
+    /** Each revision stores its author, and the name of a user may be of any length. */
+    private static final int MAX_AUTHOR = 200;
+
     static final int MAX_TOKENS = 10_000;
     private static final long MAX_BYTES = 32 << 20;
     private static final byte TOKEN = 8;
@@ -135,6 +138,13 @@ public final class Tokens {
                 || (command instanceof Command.Compact compact && compact.revision() == 0)
                 || command instanceof Command.ChangeMembers
                 || command instanceof Command.RaiseLevel;
+    }
+
+    /** How the history names the author of a write with this token: by its name, or by its id if it has none. */
+    public String author(TokenVersion version) {
+        Token token = tokens.get(version.id());
+        String name = token == null || token.name().isEmpty() ? version.id() : token.name();
+        return name.length() > MAX_AUTHOR ? name.substring(0, MAX_AUTHOR) : name;
     }
 
     /** Whether a token is unchanged since a permission was checked, and has not expired. */

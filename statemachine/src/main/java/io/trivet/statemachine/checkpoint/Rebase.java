@@ -5,6 +5,7 @@ import io.trivet.statemachine.expiry.Leases;
 import io.trivet.statemachine.storage.Database;
 import io.trivet.statemachine.storage.Database.Batch;
 import io.trivet.statemachine.storage.Meta;
+import io.trivet.statemachine.storage.RevisionTimes;
 import io.trivet.statemachine.storage.StoreState;
 
 /**
@@ -34,6 +35,9 @@ public final class Rebase {
         }
         if (level >= Level.LEASE_RENEWAL) {
             leases.endTerm(batch);
+        }
+        if (level >= Level.STAMPS) {
+            RevisionTimes.beginAt(batch, new RevisionTimes.Moment(rebased.revision(), state.wallMillis()));
         }
         return rebased;
     }

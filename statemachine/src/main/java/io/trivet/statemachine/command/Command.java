@@ -621,6 +621,51 @@ public sealed interface Command {
     }
 
     /**
+     * Sets the limits on the current records under a prefix. Two limits that are {@link #UNLIMITED} remove its quota. Takes no revision of
+     * the store.
+     *
+     * @param prefix empty for the whole store
+     */
+    record SetQuota(byte[] prefix, long maxBytes, long maxKeys) implements Command {
+        public static final long UNLIMITED = Long.MAX_VALUE;
+
+        static final int KIND = 52;
+
+        public SetQuota {
+            Valid.counters(maxBytes, maxKeys);
+        }
+
+        public static SetQuota removal(byte[] prefix) {
+            return new SetQuota(prefix, UNLIMITED, UNLIMITED);
+        }
+
+        public boolean isRemoval() {
+            return maxBytes == UNLIMITED && maxKeys == UNLIMITED;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            out.unsignedByte(KIND).bytes(prefix).counter(maxBytes).counter(maxKeys);
+        }
+
+        @Override
+        public int level() {
+            return Level.QUOTAS;
+        }
+
+        @Override
+        public int expectedBytes() {
+            return Write.FIXED_BYTES + prefix.length;
+        }
+
+        /** A new quota counts its records in the database. */
+        @Override
+        public boolean sharesEntry() {
+            return false;
+        }
+    }
+
+    /**
      * Changes users and roles, unless another change came first. Takes no revision of the store.
      *
      * @param revision the revision of the accounts against which the change was validated

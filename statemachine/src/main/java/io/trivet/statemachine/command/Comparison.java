@@ -130,6 +130,33 @@ public sealed interface Comparison {
         }
     }
 
+    /**
+     * Compares the number of records in a range with a given number.
+     *
+     * @param range its start must not be empty
+     */
+    record CountIs(KeyRange range, Relation relation, long number) implements Comparison {
+        public CountIs {
+            Valid.key(range.start());
+        }
+
+        static final int KIND = 6;
+
+        @Override
+        public int level() {
+            return Level.COUNT_COMPARISON;
+        }
+
+        @Override
+        public void write(ByteWriter out) {
+            writeRange(range, out);
+            out.unsignedByte(KIND)
+                    .key(range.start())
+                    .unsignedByte(relation.ordinal())
+                    .number(number);
+        }
+    }
+
     private static void writeRange(KeyRange range, ByteWriter out) {
         if (!range.isKey()) {
             out.unsignedByte(WITH_RANGE).optionalBytes(range.end());
@@ -150,6 +177,7 @@ public sealed interface Comparison {
             case ValueIs.KIND_WITH_RELATION -> new ValueIs(range, in.constant(Relation.values()), in.bytes());
             case NumberIs.KIND ->
                 new NumberIs(range, in.constant(Field.values()), in.constant(Relation.values()), in.number());
+            case CountIs.KIND -> new CountIs(range, in.constant(Relation.values()), in.number());
             default -> throw in.malformed("a comparison of kind " + kind);
         };
     }

@@ -118,6 +118,18 @@ public final class Level {
     /** A lease records that a configured root token has granted it, or has attached a record. */
     public static final int ROOT_LEASES = 11;
 
+    /** Each revision has its time and its author. */
+    public static final int STAMPS = 11;
+
+    /** {@link Command.SetQuota} limits a prefix. */
+    public static final int QUOTAS = 11;
+
+    /** A transaction can compare the number of records in a range. */
+    public static final int COUNT_COMPARISON = 11;
+
+    /** Tokens can use the same {@link IdempotencyKey} for different requests. */
+    public static final int SHARED_KEYS = 11;
+
     /** The level of the release before. No member supports less. */
     public static final int FLOOR = 10;
 

@@ -195,6 +195,7 @@ public final class ProposalCodec {
             case Command.DeleteToken.KIND -> new Command.DeleteToken(in.text());
             case Command.StoreWallDeadlines.KIND -> Command.StoreWallDeadlines.read(in);
             case Command.RequireTokens.KIND -> new Command.RequireTokens(TokenRequirement.read(in), in.bool());
+            case Command.SetQuota.KIND -> new Command.SetQuota(in.bytes(), in.counter(), in.counter());
             case Command.ChangeAccounts.KIND -> new Command.ChangeAccounts(in.counter(), AccountChange.read(in));
             case Command.Compact.KIND -> new Command.Compact(in.counter());
             case Command.Compact.KIND_AUTOMATIC -> new Command.Compact(in.counter(), true);

@@ -39,7 +39,7 @@ public record Write(
     /** The minimum cluster {@link Level} at which this write may enter the log. */
     public int level() {
         int level = command.level();
-        level = idempotencyKey == null ? level : Math.max(level, Level.TRANSACTIONS);
+        level = idempotencyKey == null ? level : Math.max(level, idempotencyKey.level());
         level = lock == null ? level : Math.max(level, Level.EXPIRY);
         return token == null ? level : Math.max(level, Level.TOKENS);
     }

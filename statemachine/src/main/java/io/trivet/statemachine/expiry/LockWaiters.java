@@ -137,6 +137,17 @@ public final class LockWaiters {
         return waiters.get();
     }
 
+    /** Whether a lock has a queue. */
+    public boolean hasQueue(byte[] key) {
+        return count() > 0 && !queue(key).isEmpty();
+    }
+
+    /** The request that has a place in a lock's queue with this ticket; null if there is none. */
+    public @Nullable LockRequest find(byte[] key, byte[] ticket) {
+        Waiter waiter = queue(key).get(new KeyBytes(ticket));
+        return waiter == null ? null : waiter.request;
+    }
+
     private Map<KeyBytes, Waiter> queue(byte[] key) {
         return queues.getOrDefault(new KeyBytes(key), Map.of());
     }

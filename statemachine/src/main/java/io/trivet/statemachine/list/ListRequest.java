@@ -37,6 +37,10 @@ public record ListRequest(
         public static final Folding NONE = new Folding(0, new byte[0]);
     }
 
+    public ListRequest withRevision(long other) {
+        return new ListRequest(range, other, reverse, detail, folding, limit, maxBytes);
+    }
+
     public ListRequest withLimit(int other) {
         return new ListRequest(range, revision, reverse, detail, folding, other, maxBytes);
     }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>From {@link Level#LASTING_KEYS} on, no other write can evict a young key. So a key must take little space: a long
  * outcome is in a second queue, and its key has only the summary that a retry gets once that outcome is evicted.
  *
+ * <p>The first request with a key is stored under its name. A request of another token that finds the name taken is stored under the name and
+ * the request's digest, and leaves a row under the name and its token, so that this token cannot use the name again.
+ *
  * <p>The apply thread uses it; any thread may ask for its times. These are as in {@link OutcomeQueue#find}.
  */
 public final class KeptOutcomes {
@@ -37,9 +40,9 @@ public final class KeptOutcomes {
     /**
      * The result of an earlier write.
      *
-     * @param digest the digest of its request
+     * @param key the key of its request
      */
-    public record Kept(byte[] digest, Outcome outcome) {}
+    public record Kept(IdempotencyKey key, Outcome outcome) {}
 
     /**
      * @param level the cluster's level
@@ -68,15 +71,42 @@ public final class KeptOutcomes {
         keys.protectFor(areKeysLasting ? MIN_AGE_MILLIS : 0);
     }
 
-    /** The result of the write that had this key; null if none is kept. */
-    public @Nullable Kept find(byte[] key, long now) {
-        OutcomeQueue.Kept kept = keys.find(key, now);
+    /** The result of the same request, or else of a request with which this one must not share its name; null if none is kept. */
+    public @Nullable Kept find(IdempotencyKey key, long now) {
+        Kept first = find(key.value(), key, now);
+        if (!key.hasToken() || (first != null && !key.isUnrelated(first.key()))) {
+            return first;
+        }
+        Kept same = find(byRequest(key), key, now);
+        return same != null ? same : find(byToken(key), key, now);
+    }
+
+    private @Nullable Kept find(byte[] name, IdempotencyKey key, long now) {
+        OutcomeQueue.Kept kept = keys.find(name, now);
         if (kept == null) {
             return null;
         }
         Outcome outcome = decode(kept);
-        OutcomeQueue.Kept whole = outcome instanceof Outcome.Evicted ? longOutcomes.find(key, now) : null;
-        return new Kept(kept.digest(), whole == null ? outcome : decode(whole));
+        OutcomeQueue.Kept whole = outcome instanceof Outcome.Evicted ? longOutcomes.find(name, now) : null;
+        return new Kept(new IdempotencyKey(key.value(), kept.digest()), whole == null ? outcome : decode(whole));
+    }
+
+    private static byte[] byRequest(IdempotencyKey key) {
+        return name(key, key.request());
+    }
+
+    private static byte[] byToken(IdempotencyKey key) {
+        return name(key, key.token());
+    }
+
+    /** No client's name begins with a zero byte. */
+    private static byte[] name(IdempotencyKey key, byte[] part) {
+        return ByteBuffer.allocate(part.length + 2 + key.value().length)
+                .put((byte) 0)
+                .put((byte) part.length)
+                .put(part)
+                .put(key.value())
+                .array();
     }
 
     private static Outcome decode(OutcomeQueue.Kept kept) {
@@ -84,18 +114,25 @@ public final class KeptOutcomes {
     }
 
     /** Whether a key has an outcome in the database, perhaps one that is too old. Any thread. */
-    public static boolean mayHave(Database database, byte[] key) {
-        return OutcomeQueue.mayHave(database, key);
+    public static boolean mayHave(Database database, IdempotencyKey key) {
+        return OutcomeQueue.mayHave(database, key.value())
+                || (key.hasToken() && OutcomeQueue.mayHave(database, byRequest(key)));
     }
 
     /** Stores an outcome, and evicts older ones that exceed a limit. */
     public void keep(Batch batch, IdempotencyKey key, Outcome outcome, long now) {
+        byte[] name = key.value();
+        if (key.hasToken() && keys.find(name, now) != null) {
+            byte[] refusal = OutcomeCodec.encode(List.of(new Outcome.KeyReused(outcome.revision())));
+            keys.keep(batch, byToken(key), key.digest(), refusal, now); // first, so that it never outlives the outcome
+            name = byRequest(key);
+        }
         byte[] encoded = OutcomeCodec.encode(List.of(outcome));
         if (areKeysLasting && encoded.length > SHORT_BYTES && outcome instanceof Outcome.Transacted done) {
-            longOutcomes.keep(batch, key.value(), key.digest(), encoded, now);
+            longOutcomes.keep(batch, name, key.digest(), encoded, now);
             encoded = OutcomeCodec.encode(List.of(new Outcome.Evicted(done.revision(), done.succeeded())));
         }
-        keys.keep(batch, key.value(), key.digest(), encoded, now);
+        keys.keep(batch, name, key.digest(), encoded, now);
     }
 
     /** Deletes some of the outcomes that are due. */

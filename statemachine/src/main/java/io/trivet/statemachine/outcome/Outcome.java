@@ -1,6 +1,7 @@
 package io.trivet.statemachine.outcome;
 
 import io.trivet.statemachine.command.ExpiryTime;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.util.List;
 
@@ -119,7 +120,11 @@ public sealed interface Outcome {
         /** The store is not in the state that a migration step expects. */
         MIGRATION_ELSEWHERE,
         /** A change from etcd is inconsistent with the records that were copied. */
-        MIGRATION_DIFFERS
+        MIGRATION_DIFFERS,
+        /** The prefix has no quota. */
+        QUOTA_NOT_FOUND,
+        /** The limit on the number of quotas is reached. */
+        TOO_MANY_QUOTAS
     }
 
     /**
@@ -161,6 +166,21 @@ public sealed interface Outcome {
 
     /** A token, user or role was created, changed or deleted. */
     record TokenWritten(long revision) implements Outcome {}
+
+    /**
+     * A quota was set or removed.
+     *
+     * @param revision the store's revision, unchanged
+     */
+    record QuotaWritten(long revision, Quota quota) implements Outcome {}
+
+    /**
+     * A command was rejected, because it would grow a prefix beyond its quota.
+     *
+     * @param revision the store's revision
+     * @param quota with the usage that it would have had
+     */
+    record OverQuota(long revision, Quota quota) implements Outcome {}
 
     /**
      * History was compacted.

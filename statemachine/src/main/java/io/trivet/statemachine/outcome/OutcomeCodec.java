@@ -4,6 +4,7 @@ import io.trivet.statemachine.command.ByteReader;
 import io.trivet.statemachine.command.ByteWriter;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.RecordCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ public final class OutcomeCodec {
     private static final int CHECKED = 17;
     private static final int MIGRATED = 18;
     private static final int EVICTED = 19;
+    private static final int QUOTA_WRITTEN = 20;
+    private static final int OVER_QUOTA = 21;
 
     /** This outcome never comes from a log entry. The kinds of those that do count up from 1. */
     private static final int OUT_OF_SPACE = 255;
@@ -120,6 +123,10 @@ public final class OutcomeCodec {
             case Outcome.Checked checked ->
                 out.unsignedByte(CHECKED).number(checked.revision()).number(checked.index());
             case Outcome.Migrated migrated -> out.unsignedByte(MIGRATED).number(migrated.revision());
+            case Outcome.QuotaWritten(long revision, Quota quota) ->
+                quota.write(out.unsignedByte(QUOTA_WRITTEN).number(revision).bytes(quota.prefix()));
+            case Outcome.OverQuota(long revision, Quota quota) ->
+                quota.write(out.unsignedByte(OVER_QUOTA).number(revision).bytes(quota.prefix()));
             case Outcome.OutOfSpace refusal ->
                 out.unsignedByte(OUT_OF_SPACE).number(refusal.revision()).text(refusal.shortage());
         }
@@ -169,6 +176,8 @@ public final class OutcomeCodec {
             case TOKEN_WRITTEN -> new Outcome.TokenWritten(in.counter());
             case CHECKED -> new Outcome.Checked(in.counter(), in.counter());
             case MIGRATED -> new Outcome.Migrated(in.counter());
+            case QUOTA_WRITTEN -> new Outcome.QuotaWritten(in.counter(), Quota.read(in.bytes(), in));
+            case OVER_QUOTA -> new Outcome.OverQuota(in.counter(), Quota.read(in.bytes(), in));
             case OUT_OF_SPACE -> new Outcome.OutOfSpace(in.counter(), in.text());
             default -> throw in.malformed("an outcome of kind " + kind);
         };

@@ -16,10 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param kind what was done to the key
  * @param key the key
  * @param previous the row of the record that it superseded, null when the key had none
+ * @param stamp null except in the first change of a revision, from {@link Level#STAMPS} on
  */
 @SuppressWarnings("EnumOrdinal") // kinds are stored by ordinal
-public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
-    static final int VERSION = 2;
+public record Change(
+        Kind kind,
+        byte[] key,
+        byte @Nullable [] previous,
+        @Nullable Stamp stamp) {
+    static final int VERSION = 3;
+
+    /** The format version of changes without a stamp. */
+    private static final int UNSTAMPED = 2;
 
     /**
      * A change is noted in {@code history} once in this many versions of a key. That bounds the walk along the chain.
@@ -31,7 +39,12 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
 
     private static final byte[] NONE = {};
     private static final List<Kind> KINDS = List.of(Kind.values());
-    private static final int FIXED_BYTES = 2 + 2 * Integer.BYTES;
+    private static final int FIXED_BYTES = 2 + 3 * Integer.BYTES + Long.BYTES;
+
+    /** Creates a change without a stamp. */
+    public Change(Kind kind, byte[] key, byte @Nullable [] previous) {
+        this(kind, key, previous, null);
+    }
 
     /** The net effect of a revision on a key. Stored as the ordinal plus 1. */
     public enum Kind {
@@ -91,26 +104,28 @@ public record Change(Kind kind, byte[] key, byte @Nullable [] previous) {
 
     public byte[] encode() {
         byte[] row = previous == null ? NONE : previous;
-        return new ByteWriter(FIXED_BYTES + key.length + row.length)
-                .unsignedByte(VERSION)
+        int authorLength = stamp == null ? 0 : stamp.author().length();
+        ByteWriter out = new ByteWriter(FIXED_BYTES + key.length + row.length + authorLength)
+                .unsignedByte(stamp == null ? UNSTAMPED : VERSION)
                 .unsignedByte(kind.ordinal() + 1)
                 .bytes(key)
-                .bytes(row)
-                .toBytes();
+                .bytes(row);
+        return (stamp == null ? out : out.number(stamp.millis()).text(stamp.author())).toBytes();
     }
 
     /** @throws StoreException when the bytes are of another format or malformed */
     public static Change decode(byte[] row) {
         ByteReader in = new ByteReader(row, "change");
         int version = in.version(VERSION);
-        in.check(version == VERSION, "format version ", version);
+        in.check(version >= UNSTAMPED, "format version ", version);
         Kind kind = kind(in);
         byte[] key = in.key();
         byte[] previous = in.bytes();
         boolean replaces = kind == Kind.RECREATE || kind == Kind.EXPIRE;
         in.check(!replaces || previous.length > 0, "the end of a record that was not there");
+        Stamp stamp = version == UNSTAMPED ? null : new Stamp(in.counter(), in.text());
         in.end();
-        return new Change(kind, key, previous.length == 0 ? null : previous);
+        return new Change(kind, key, previous.length == 0 ? null : previous, stamp);
     }
 
     private static Kind kind(ByteReader in) {

@@ -92,7 +92,7 @@ public final class LongValues {
         byte[] previous = change.previous();
         return previous == null || !RecordCodec.isValueApart(previous)
                 ? change
-                : new Change(change.kind(), change.key(), whole(previous));
+                : new Change(change.kind(), change.key(), whole(previous), change.stamp());
     }
 
     /**

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * cluster's {@link Level} and is one above it, so a build that is too old for the cluster refuses its store.
  *
  * <p>The keys of other rows are names too, or begin with a number: 1, 2, 13 and 14 {@code OutcomeQueue}, 3 to 5 {@code ExpiryRows}, 6 and 7 {@code
- * LockWaiters}, 8 to 10 and 15 {@code Tokens}, 11 and 12 {@code LockIndex}.
+ * LockWaiters}, 8 to 10 and 15 {@code Tokens}, 11 and 12 {@code LockIndex}, 16 {@code Quotas}, 17 {@link RevisionTimes}, 18 {@link HourlyRevisions}.
  */
 public final class Meta {
     /** The newest format that this build reads. */

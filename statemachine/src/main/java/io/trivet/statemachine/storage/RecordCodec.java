@@ -204,6 +204,11 @@ public final class RecordCodec {
         return row == null ? 0 : row.length + bytesApart(row);
     }
 
+    /** The length of a key and of its row's value, which quotas and reports of usage count; 0 for no row. */
+    public static long size(byte[] key, byte @Nullable [] row) {
+        return row == null ? 0 : (long) key.length + fields(row).valueLength() + bytesApart(row);
+    }
+
     /** Cuts the value off a whole row, and flags it as stored apart. */
     static byte[] withValueApart(byte[] whole, int valueStart) {
         byte[] row = Arrays.copyOf(whole, valueStart);

@@ -91,7 +91,7 @@ public final class UsageScan {
                 Change change = Change.decode(row);
                 byte[] previous = change.previous();
                 if (previous != null && remaining.contains(change.key()) && isReadable(change.key())) {
-                    history.add(change.key(), bytes(change.key(), previous));
+                    history.add(change.key(), RecordCodec.size(change.key(), previous));
                     historyRevision = Math.max(
                             historyRevision, ByteBuffer.wrap(rows.key()).getLong());
                 }
@@ -114,7 +114,7 @@ public final class UsageScan {
                     byte[] row = rows.value();
                     read += key.length + row.length;
                     rankDeletedKeys(key);
-                    ranking.add(key, new Size(1, bytes(key, row), history.take(key)));
+                    ranking.add(key, new Size(1, RecordCodec.size(key, row), history.take(key)));
                     rows.next();
                 } else {
                     byte[] next = readable.higherKey(key);
@@ -140,9 +140,5 @@ public final class UsageScan {
     private boolean isReadable(byte[] key) {
         Map.Entry<byte[], KeyRange> range = readable.floorEntry(key);
         return range != null && range.getValue().contains(key);
-    }
-
-    private static long bytes(byte[] key, byte[] row) {
-        return (long) key.length + RecordCodec.fields(row).valueLength() + RecordCodec.bytesApart(row);
     }
 }
