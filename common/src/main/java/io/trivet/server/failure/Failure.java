@@ -65,6 +65,9 @@ public sealed interface Failure {
      */
     record Compacted(long compactedRevision, String detail) implements Failure {}
 
+    /** A write would have grown a prefix beyond its quota. Nothing has happened. */
+    record OverQuota(byte[] prefix, String detail) implements Failure {}
+
     /** The request conflicts with the current state. Nothing has happened. */
     record Conflict(String code, String detail) implements Failure {}
 

@@ -29,6 +29,7 @@ import io.trivet.server.http.page.PageHandler;
 import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.http.v1.ArchiveHandler;
 import io.trivet.server.http.v1.ClusterHandler;
+import io.trivet.server.http.v1.HistoryHandler;
 import io.trivet.server.http.v1.InitHandler;
 import io.trivet.server.http.v1.JsonKvHandler;
 import io.trivet.server.http.v1.KvHandler;
@@ -37,6 +38,7 @@ import io.trivet.server.http.v1.ListHandler;
 import io.trivet.server.http.v1.LockHandler;
 import io.trivet.server.http.v1.LockListHandler;
 import io.trivet.server.http.v1.LogLevelHandler;
+import io.trivet.server.http.v1.QuotaHandler;
 import io.trivet.server.http.v1.SnapshotHandler;
 import io.trivet.server.http.v1.TakeoverHandler;
 import io.trivet.server.http.v1.TransactionHandler;
@@ -50,8 +52,8 @@ import java.util.stream.Stream;
 
 /** The whole API on one screen. */
 final class Routes {
-    private static final String[] HOW_TO_READ = {"consistency", "max_stale", "revision", "timeout", "wait"};
-    private static final String[] HOW_TO_READ_A_KEY = {"key", "consistency", "max_stale", "revision", "timeout"};
+    private static final String[] HOW_TO_READ = {"consistency", "max_stale", "revision", "at", "timeout", "wait"};
+    private static final String[] HOW_TO_READ_A_KEY = {"key", "consistency", "max_stale", "revision", "at", "timeout"};
     private static final String[] HOW_TO_LIST = {
         "prefix",
         "start",
@@ -65,8 +67,13 @@ final class Routes {
         "consistency",
         "max_stale",
         "revision",
+        "at",
         "timeout"
     };
+    private static final String[] WHICH_HISTORY = {
+        "key", "prefix", "limit", "keys_only", "cursor", "consistency", "max_stale", "revision", "at", "timeout"
+    };
+    private static final String[] WHICH_QUOTA = {"prefix", "timeout"};
     private static final String[] HOW_TO_WATCH = {
         "prefix" + Parameters.REPEATED,
         "key" + Parameters.REPEATED,
@@ -138,6 +145,8 @@ final class Routes {
         LockHandler lock = new LockHandler(access, services.reads(), services.locks(), writes);
         LockListHandler lockList = new LockListHandler(services.lists());
         UsageHandler usage = new UsageHandler(services.usage());
+        HistoryHandler history = new HistoryHandler(services.lists());
+        QuotaHandler quota = new QuotaHandler(services.lists(), writes);
         TransactionHandler transaction = new TransactionHandler(access, writes);
         WatchHandler watch = new WatchHandler(services, responseLimits);
         ClusterHandler node = new ClusterHandler(services.cluster(), services.tokens(), monitor);
@@ -171,6 +180,14 @@ final class Routes {
                         .body(BodyLimit.ofTransaction(limits)),
                 read(WATCH, Rule.IN_HANDLER, watch::get).methods("GET").query(HOW_TO_WATCH),
                 read(UsageHandler.PATH, Rule.IN_HANDLER, usage::get).query(WHICH_USAGE),
+                read(HistoryHandler.PATH, Rule.IN_HANDLER, history::get).query(WHICH_HISTORY),
+                read(QuotaHandler.PATH, Rule.IN_HANDLER, quota::list).query("consistency", "max_stale", "timeout"),
+                write("PUT", QuotaHandler.PATH, Rule.ADMIN, quota::set)
+                        .query(WHICH_QUOTA)
+                        .headers(IDEMPOTENCY_KEY),
+                write("DELETE", QuotaHandler.PATH, Rule.ADMIN, quota::remove)
+                        .query(WHICH_QUOTA)
+                        .headers(IDEMPOTENCY_KEY),
                 read(LEASES, Rule.READ_ALL, lease::list).query("timeout"),
                 write("POST", LEASES, Rule.IN_HANDLER, lease::grant).headers(LOCK, IDEMPOTENCY_KEY),
                 read(LEASE, Rule.IN_HANDLER, lease::get).query("timeout"),
@@ -288,6 +305,8 @@ final class Routes {
                 || path.equals(TRANSACTION)
                 || path.equals(WATCH)
                 || path.equals(UsageHandler.PATH)
+                || path.equals(HistoryHandler.PATH)
+                || path.equals(QuotaHandler.PATH)
                 || path.startsWith(RECORDS)
                 || path.startsWith(LEASES)
                 || path.equals(LockListHandler.PATH)

@@ -10,12 +10,17 @@ import io.trivet.server.flow.Pool;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.StoreView;
+import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.history.HistoryPage;
+import io.trivet.statemachine.history.HistoryRequest;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.locks.LockQuery;
+import io.trivet.statemachine.storage.StoreState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,9 +70,11 @@ public final class ListService implements AutoCloseable {
         Deadline deadline = options.deadline(scheduler).latest();
         return access.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
             Duration staleness = staleness(options);
-            ListResult.Page page = request.detail() == Detail.COUNT
-                    ? count(request, deadline)
-                    : page(next -> store.view(view -> view.list(next)), request, deadline);
+            ListRequest first =
+                    options.at() == null ? request : request.withRevision(PastRevisions.of(options, access));
+            ListResult.Page page = first.detail() == Detail.COUNT
+                    ? count(first, deadline)
+                    : page(next -> store.view(view -> view.list(next)), first, deadline);
             return new KvList(page, options.consistency(), staleness);
         });
     }
@@ -80,6 +87,41 @@ public final class ListService implements AutoCloseable {
         try (HeldView view = hold()) {
             return page(view::list, request, deadline);
         }
+    }
+
+    /**
+     * The result of a read of one view.
+     *
+     * @param revision the store's revision
+     * @param staleness for stale reads, the maximum staleness; null if unknown
+     */
+    public record Viewed<T>(
+            T result, long revision, @Nullable Duration staleness) {}
+
+    /** Runs a read that takes about as long as a page. It may run twice. */
+    public <T> CompletableFuture<Viewed<T>> view(ReadOptions options, Executor thread, Function<StoreView, T> read) {
+        Deadline deadline = options.deadline(scheduler).latest();
+        return access.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
+            checkDeadline(deadline);
+            Duration staleness = staleness(options);
+            return access.view(
+                    view -> new Viewed<>(read.apply(view), view.state().revision(), staleness));
+        });
+    }
+
+    /** Reads a page of history. If the options name a past state, the page begins with the change that led to it. */
+    public CompletableFuture<Viewed<HistoryPage>> history(
+            HistoryRequest request, ReadOptions options, Executor thread) {
+        return view(options, thread, view -> {
+            long past = PastRevisions.of(options, view);
+            StoreState state = view.state();
+            if (past > state.revision()) {
+                throw refusal(new ListResult.Future(state.revision()));
+            } else if (past > 0 && past < state.compactedRevision()) {
+                throw refusal(new ListResult.Compacted(state.compactedRevision()));
+            }
+            return view.history(past == 0 ? request : request.before(new ChangePosition(past + 1, 0)));
+        });
     }
 
     /** Lists locks. One list is read at a time, and a few wait for that; more are refused as overloaded. */
@@ -239,12 +281,17 @@ public final class ListService implements AutoCloseable {
     public static ListResult.Page found(ListResult result) {
         if (result instanceof ListResult.Page page) {
             return page;
-        } else if (result instanceof ListResult.Compacted compacted) {
-            throw new FailureException(new Failure.Compacted(
+        }
+        throw refusal(result);
+    }
+
+    private static FailureException refusal(ListResult result) {
+        if (result instanceof ListResult.Compacted compacted) {
+            return new FailureException(new Failure.Compacted(
                     compacted.compactedRevision(),
                     "that revision is compacted; the oldest that can be read is " + compacted.compactedRevision()));
         }
-        throw new FailureException(new Failure.Invalid(
+        return new FailureException(new Failure.Invalid(
                 "future_revision",
                 "that revision does not exist yet; the newest is " + ((ListResult.Future) result).revision()));
     }

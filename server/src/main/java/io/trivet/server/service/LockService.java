@@ -46,6 +46,7 @@ public final class LockService implements AutoCloseable {
     private final ReadService reads;
     private final WriteService writes;
     private final ReplicatedLog log;
+    private final Store store;
     private final KeyWaiters handovers;
     private final TimerThread timer;
     private final WaitingRequests<Outcome, WaitingLock> waiting;
@@ -86,6 +87,7 @@ public final class LockService implements AutoCloseable {
         this.timer = scheduler.timer("trivet-locks");
         this.keptAliveAt = scheduler.nanoTime();
         this.log = log;
+        this.store = store;
         this.handovers = new KeyWaiters(executor, LockService::ticket);
         this.waiting = new WaitingRequests<>(access, timer, maxWaits, "too many requests wait for a lock on this node");
         metrics.gauge(
@@ -199,11 +201,14 @@ public final class LockService implements AutoCloseable {
         }
 
         /**
-         * Whether access was denied. That can happen to a queued request, if its lease has gained other records since.
+         * Whether access was denied, or a quota is exceeded. Both can happen to a queued request: its lease or its prefix may have gained
+         * other records since.
          */
         private static boolean isRefusal(@Nullable Throwable failure) {
             Failure why = failure == null ? null : Failure.of(failure);
-            return why instanceof Failure.Forbidden || why instanceof Failure.Unauthenticated;
+            return why instanceof Failure.Forbidden
+                    || why instanceof Failure.Unauthenticated
+                    || why instanceof Failure.OverQuota;
         }
     }
 
@@ -215,7 +220,9 @@ public final class LockService implements AutoCloseable {
             Request request, Outcome outcome, Duration timeout, WaitingClient client, Executor thread) {
         if (outcome instanceof Outcome.Locked locked && client.hasLeft() && !request.isRepeatable()) {
             Command unlock = unlock(request.key(), locked.fencingToken());
-            writes.write(new Write(unlock, TokenVersion.ROOT, null, null), timeout, thread);
+            TokenVersion own =
+                    store.accounts().isOn() ? TokenVersion.ROOT : null; // without tokens, no change has an author
+            writes.write(new Write(unlock, own, null, null), timeout, thread);
             return new Outcome.NotPossible(locked.revision(), Outcome.Reason.LOCK_LOST, 0);
         }
         return outcome;

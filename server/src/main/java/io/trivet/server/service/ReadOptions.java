@@ -4,6 +4,7 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxStale for stale reads, the maximum staleness; null for any age
  * @param minRevision wait until this node has this revision; 0 for none
  * @param revision read the past state at this revision; 0 for the present
+ * @param at read the past state at this time, in place of a revision; null for none
  * @param timeout how long the caller waits until the store is fresh enough
  * @param queueTimeout how long it waits in total, including the time that the read is queued on this node
  */
@@ -21,8 +23,20 @@ public record ReadOptions(
         @Nullable Duration maxStale,
         long minRevision,
         long revision,
+        @Nullable Instant at,
         Duration timeout,
         QueueTimeout queueTimeout) {
+
+    /** Options without a time to read at. */
+    public ReadOptions(
+            Consistency consistency,
+            @Nullable Duration maxStale,
+            long minRevision,
+            long revision,
+            Duration timeout,
+            QueueTimeout queueTimeout) {
+        this(consistency, maxStale, minRevision, revision, null, timeout, queueTimeout);
+    }
 
     /** Uses one duration as both the timeout and the queue timeout. */
     public ReadOptions(
@@ -35,6 +49,11 @@ public record ReadOptions(
         LINEARIZABLE,
         /** The result is what this node has, which may be old. */
         STALE
+    }
+
+    /** Whether a past state is to be read. */
+    public boolean isPast() {
+        return revision > 0 || at != null;
     }
 
     /** The deadline of a read that begins now. */

@@ -66,7 +66,7 @@ public final class ReadService {
         Deadline deadline = options.deadline(scheduler);
         CompletableFuture<?> fresh = access.fresh(options, deadline, thread);
         CompletableFuture<?> prefetched =
-                fresh.isDone() || options.revision() > 0 || store.isCached(key) ? DONE : prefetch(key, fresh, thread);
+                fresh.isDone() || options.isPast() || store.isCached(key) ? DONE : prefetch(key, fresh, thread);
         CompletableFuture<?> ready = fresh.thenCompose(reached -> prefetched);
         BiFunction<Object, @Nullable Throwable, CompletableFuture<KvRead>> next = (done, failure) -> {
             if (failure != null) {
@@ -103,7 +103,7 @@ public final class ReadService {
         // Before the read: a round that completes during it would make the response look fresher than it is.
         Duration staleness = options.consistency() == Consistency.STALE ? access.staleness() : null;
         Read quick = null;
-        if (options.revision() == 0) {
+        if (!options.isPast()) {
             long begun = scheduler.nanoTime();
             quick = ifSmall(() -> onIoThread(key));
             access.metrics.memory(begun);
@@ -112,7 +112,9 @@ public final class ReadService {
                 ? CompletableFuture.completedFuture(quick)
                 : DONE.thenComposeAsync(
                         now -> access.large.run(
-                                FlowLimits.READ_BYTES, deadline.latest(), () -> onWorker(key, options.revision())),
+                                FlowLimits.READ_BYTES,
+                                deadline.latest(),
+                                () -> onWorker(key, PastRevisions.of(options, access))),
                         access.workers);
         return read.thenApply(found ->
                 new KvRead(found.revision(), found.record(), options.consistency(), staleness, access.clusterMillis()));

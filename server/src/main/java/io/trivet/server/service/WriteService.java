@@ -4,13 +4,18 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.quota.Quota;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -93,8 +98,30 @@ public final class WriteService {
             throw new CompletionException(Threads.unwrap(Objects.requireNonNull(result.failure())));
         } else if (outcome instanceof Outcome.OutOfSpace refusal) {
             throw FailureException.unavailable(Cause.OUT_OF_SPACE, refusal.shortage());
+        } else if (outcome instanceof Outcome.OverQuota refusal) {
+            throw overQuota(refusal.quota());
         }
         access.acknowledge(outcome.revision());
         return outcome;
+    }
+
+    /** The failure names the limits, but not the usage: the client may have no permission for the other keys of the prefix. */
+    private static FailureException overQuota(Quota quota) {
+        List<String> limits = new ArrayList<>();
+        if (quota.bytes() > quota.maxBytes()) {
+            limits.add(quota.maxBytes() + " bytes");
+        }
+        if (quota.keys() > quota.maxKeys()) {
+            limits.add(quota.maxKeys() + " keys");
+        }
+        return new FailureException(new Failure.OverQuota(
+                quota.prefix(),
+                "the prefix '" + new String(quota.prefix(), StandardCharsets.UTF_8) + "' would exceed its quota of "
+                        + String.join(" and ", limits) + "; delete records there, or ask an admin to raise it"));
+    }
+
+    /** The cluster's level, as far as this node knows. */
+    public int level() {
+        return access.store.level();
     }
 }

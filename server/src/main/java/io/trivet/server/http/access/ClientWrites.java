@@ -45,7 +45,12 @@ public final class ClientWrites {
     /** Applies a command with the idempotency key and the lock from the request's headers. */
     public CompletableFuture<Outcome> write(Request request, Command command) {
         HeldLock lock = LockGuard.of(request);
-        return write(request, command, Idempotency.of(request, command, lock), lock);
+        return write(request, command, idempotencyKey(request, command, lock), lock);
+    }
+
+    /** See {@link Idempotency#of}. */
+    public @Nullable IdempotencyKey idempotencyKey(Request request, Command command, @Nullable HeldLock lock) {
+        return Idempotency.of(request, command, lock, writes::level);
     }
 
     /**
@@ -77,7 +82,7 @@ public final class ClientWrites {
         if (transaction.isWrite() || LockGuard.isIn(request)) {
             return write(request, transaction);
         }
-        Idempotency.of(request, transaction, null); // refuses a header that is malformed
+        idempotencyKey(request, transaction, null); // refuses a header that is malformed
         Authorization authorization = request.authorization();
         return whenAllowed(
                         request,

@@ -226,6 +226,10 @@ public final class ErrorResponses {
                         "too_many_tokens",
                         "There are too many tokens",
                         "there are 10,000 tokens, or their permissions take 32 MiB; delete some");
+            case QUOTA_NOT_FOUND ->
+                new Problem(404, "quota_not_found", "There is no such quota", "no quota has exactly this prefix");
+            case TOO_MANY_QUOTAS ->
+                new Problem(409, "too_many_quotas", "There are too many quotas", "there are 1,000 quotas; remove some");
             case OUT_OF_RANGE ->
                 new Problem(
                         422,
@@ -360,6 +364,8 @@ public final class ErrorResponses {
         if (Threads.unwrap(failure) instanceof ProblemException e) {
             headers.putAll(e.headers());
             body.setAll(e.fields());
+        } else if (Failure.of(failure) instanceof Failure.OverQuota full) {
+            RecordJson.put(body, "prefix", full.prefix());
         }
         if (problem.status() == 503 || problem.status() == 429) {
             headers.put("Retry-After", RETRY_AFTER_SECONDS);
@@ -406,6 +412,7 @@ public final class ErrorResponses {
             case Failure.Late late -> new Problem(504, "timeout", "The response was not ready in time", late.detail());
             case Failure.Compacted compacted ->
                 new Problem(410, "compacted", "That past is compacted", compacted.detail());
+            case Failure.OverQuota full -> new Problem(507, "quota_exceeded", "A quota is used up", full.detail());
             case Failure.Conflict conflict ->
                 new Problem(409, conflict.code(), "The members are not changed", conflict.detail());
             case Failure.Missing missing ->

@@ -1,9 +1,11 @@
 package io.trivet.server.http.message;
 
+import io.trivet.server.auth.Caller;
 import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -13,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +35,10 @@ public final class Idempotency {
      *
      * @param command identifies the request, and is the same on each retry
      * @param lock the lock that must be held
+     * @param level the cluster's level
      */
-    public static @Nullable IdempotencyKey of(Request request, Command command, @Nullable HeldLock lock) {
+    public static @Nullable IdempotencyKey of(
+            Request request, Command command, @Nullable HeldLock lock, IntSupplier level) {
         String header = request.singleHeader(HEADER);
         if (header == null) {
             return null;
@@ -51,8 +56,32 @@ public final class Idempotency {
         digest.update(request.method().getBytes(StandardCharsets.UTF_8));
         digest.update(ProposalCodec.encode(
                 new Proposal(0, List.of(new Write(digested(command, request), null, null, lock)))));
-        digest.update(request.authorization().caller().token().getBytes(StandardCharsets.UTF_8));
-        return new IdempotencyKey(key.getBytes(StandardCharsets.US_ASCII), digest.digest());
+        Caller caller = request.authorization().caller();
+        byte[] name = key.getBytes(StandardCharsets.US_ASCII);
+        byte[] token = caller.token().getBytes(StandardCharsets.UTF_8);
+        if (token.length == 0 || level.getAsInt() < Level.SHARED_KEYS) {
+            return new IdempotencyKey(name, digest.digest(token));
+        }
+        byte[] asked = copy(digest).digest(owner(command, caller).getBytes(StandardCharsets.UTF_8));
+        return IdempotencyKey.ofToken(
+                name, digest.digest(token), asked, Sha256.digest().digest(token));
+    }
+
+    /**
+     * What distinguishes equal requests for a lock or a lease. A replay would give two clients the same one, so only a token of the same
+     * name can retry them.
+     */
+    private static String owner(Command command, Caller caller) {
+        boolean acquires = command instanceof Command.Lock || command instanceof Command.GrantLease;
+        return !acquires ? "" : caller.name().isEmpty() ? caller.token() : caller.name();
+    }
+
+    private static MessageDigest copy(MessageDigest digest) {
+        try {
+            return (MessageDigest) digest.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError("the JDK's SHA-256 can be cloned", e);
+        }
     }
 
     /** Digests are stored, so a request keeps its digest in every release. */

@@ -7,7 +7,8 @@ import io.trivet.server.config.NodeConfig.Limits;
  * How many parts a client's message may have. A part is an element of a list, such as an operation. It can be two bytes
  * long and take hundreds when decoded, so parts are counted before anything is decoded.
  *
- * @param perLevel the limit for the lists of one transaction together, without those of nested ones
+ * @param perLevel the limit for what is counted together: a list of {@code /v1}, or the lists of one transaction of etcd without
+ *     those of nested ones
  * @param total the limit for all lists at all levels
  */
 public record PartLimit(long perLevel, long total) {
@@ -18,7 +19,7 @@ public record PartLimit(long perLevel, long total) {
         return new PartLimit(Long.MAX_VALUE, total);
     }
 
-    /** The limit for a transaction of {@code /v1}, whose three lists share {@code limits.max_operations}. */
+    /** The limit for a transaction of {@code /v1}, each of whose lists may have {@code limits.max_operations}. */
     public static PartLimit ofTransaction(Limits limits, MemoryBudget memory) {
         return new PartLimit(
                 limits.maxOperations(), ofEtcdTransaction(limits, memory).total());
@@ -38,7 +39,9 @@ public record PartLimit(long perLevel, long total) {
     public void check(long inLevel, long inAll) {
         if (inLevel > perLevel) {
             throw ErrorResponses.badRequest(
-                    "too_many_operations", "a transaction has at most " + perLevel + " comparisons and operations");
+                    "too_many_operations",
+                    "a transaction has at most " + perLevel
+                            + " comparisons or operations in a list (limits.max_operations)");
         } else if (inAll > total) {
             throw ErrorResponses.tooLarge("the decoded request would not fit into this node's heap");
         }

@@ -24,6 +24,8 @@ import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -249,9 +251,9 @@ public final class Request {
         if (text == null) {
             return null;
         }
-        if (options.revision() != 0) {
+        if (options.isPast()) {
             throw ErrorResponses.badRequest(
-                    "conflicting_parameters", "the past does not change: wait does not go with revision");
+                    "conflicting_parameters", "the past does not change: wait does not go with revision or at");
         }
         // A cache would make other clients wait for this response too.
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
@@ -383,8 +385,27 @@ public final class Request {
                 maxStale == null ? null : duration("max_stale", maxStale, Duration.ZERO, MAX_STALE),
                 minRevision(),
                 revision("revision", parameters.text("revision")),
+                at(),
                 timeout(),
                 queueTimeout());
+    }
+
+    private @Nullable Instant at() {
+        String text = parameters.text("at");
+        if (text == null) {
+            return null;
+        } else if (parameters.bytes("revision") != null) {
+            throw ErrorResponses.badRequest("conflicting_parameters", "at does not go with revision");
+        }
+        try {
+            Instant time = Instant.parse(text.replace(' ', '+')); // a query decodes the plus of an offset as a space
+            return Instant.ofEpochMilli(time.toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw ErrorResponses.badRequest(
+                    "invalid_parameter",
+                    "at must be a time with its zone, such as 2026-01-31T12:00:00Z, but is '"
+                            + ErrorResponses.excerpt(text, MAX_SHOWN) + "'");
+        }
     }
 
     private Consistency consistency() {

@@ -21,12 +21,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Transactions in JSON, and their results. */
 public final class TransactionJson {
-    private static final long MAX_NUMBER = (1L << 53) - 1;
+    static final long MAX_NUMBER = (1L << 53) - 1;
     static final String TEXT = "text/plain; charset=utf-8";
     static final String BYTES = "application/octet-stream";
 
@@ -43,6 +44,8 @@ public final class TransactionJson {
             "ne", Relation.NOT_EQUAL));
     private static final Set<String> COMPARISON =
             Set.of("key", "exists", "value", "mod_revision", "create_revision", "version");
+    private static final Set<String> RANGE_COMPARISON =
+            Set.of("prefix", "start", "end", "count", "mod_revision", "create_revision", "version");
 
     private static final Map<Class<? extends Operation>, String> NAMES = Map.of(
             Operation.Put.class, "put",
@@ -79,9 +82,22 @@ public final class TransactionJson {
     }
 
     private void addComparisons(JsonObject json, List<Comparison> all) {
-        json.requireOnly(COMPARISON);
-        byte[] key = request.checkedKey(json.requiredBytes("key"));
+        KeyRange range = range(json);
         int before = all.size();
+        if (range == null) {
+            addOfKey(json, all);
+        } else {
+            addOfRange(json, range, all);
+        }
+        if (all.size() == before) {
+            String first = range == null ? "exists, value" : "count";
+            throw json.wrong("", "compares nothing; give " + first + ", mod_revision, create_revision or version");
+        }
+    }
+
+    private void addOfKey(JsonObject json, List<Comparison> all) {
+        json.requireOnly(COMPARISON);
+        byte[] key = key(json);
         if (json.has("exists")) {
             all.add(new Comparison.Exists(key, json.flag("exists")));
         }
@@ -89,31 +105,40 @@ public final class TransactionJson {
         if (value != null) {
             all.add(new Comparison.ValueIs(key, value));
         }
-        FIELDS.forEach((name, field) -> all.addAll(numbers(json, key, name, field)));
-        if (all.size() == before) {
-            throw json.wrong("", "compares nothing; give exists, value, mod_revision, create_revision or version");
-        }
+        addFields(json, KeyRange.ofKey(key), all);
     }
 
-    private static List<Comparison> numbers(JsonObject json, byte[] key, String name, Field field) {
+    private static void addOfRange(JsonObject json, KeyRange asked, List<Comparison> all) {
+        json.requireOnly(RANGE_COMPARISON);
+        KeyRange range = asked.start().length == 0 ? asked.from(new byte[1]) : asked; // no key is empty
+        forEachBound(json, "count", (relation, number) -> all.add(new Comparison.CountIs(range, relation, number)));
+        addFields(json, range, all);
+    }
+
+    private static void addFields(JsonObject json, KeyRange range, List<Comparison> all) {
+        FIELDS.forEach((name, field) -> forEachBound(
+                json, name, (relation, number) -> all.add(new Comparison.NumberIs(range, field, relation, number))));
+    }
+
+    /** Reads a field that is a number, or an object of bounds. */
+    private static void forEachBound(JsonObject json, String name, ObjLongConsumer<Relation> bound) {
         if (!json.has(name)) {
-            return List.of();
+            return;
         }
         JsonObject relations = json.object(name);
         if (relations == null) {
-            return List.of(new Comparison.NumberIs(key, field, Relation.EQUAL, json.number(name, 0, MAX_NUMBER, 0)));
+            bound.accept(Relation.EQUAL, json.number(name, 0, MAX_NUMBER, 0));
+            return;
         }
         relations.requireOnly(RELATIONS.keySet());
-        List<Comparison> all = new ArrayList<>();
-        RELATIONS.forEach((word, relation) -> {
-            if (relations.has(word)) {
-                all.add(new Comparison.NumberIs(key, field, relation, relations.number(word, 0, MAX_NUMBER, 0)));
-            }
-        });
-        if (all.isEmpty()) {
+        if (RELATIONS.keySet().stream().noneMatch(relations::has)) {
             throw relations.wrong("", "compares nothing; give lt, le, gt, ge or ne");
         }
-        return List.copyOf(all);
+        RELATIONS.forEach((word, relation) -> {
+            if (relations.has(word)) {
+                bound.accept(relation, relations.number(word, 0, MAX_NUMBER, 0));
+            }
+        });
     }
 
     private static void requireDistinct(List<Operation> operations) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /**
  * Reads the lists of a transaction in JSON as a stream, first to count their items, and then to decode one at a time.
@@ -21,6 +22,8 @@ public final class TransactionLists {
     /** Each comparison has its key in the request's command, in the log entry, and twice in the applied command. */
     private static final int KEY_COPIES = 4;
 
+    private static final Pattern KEY_FIELD = Pattern.compile("key|prefix|start|end");
+
     private static final JsonMapper MAPPER = JsonObject.mapper(Long.MAX_VALUE);
 
     /** Reads an item from its first token to its last. */
@@ -30,7 +33,6 @@ public final class TransactionLists {
     }
 
     private final byte[] body;
-    private long items;
     private long parts;
 
     /**
@@ -42,7 +44,7 @@ public final class TransactionLists {
         this.body = body;
         read((list, index, json) -> {
             parts += skip(list, index, json);
-            limit.check(++items, parts);
+            limit.check(index + 1L, parts);
         });
     }
 
@@ -76,11 +78,11 @@ public final class TransactionLists {
         });
     }
 
-    /** Skips an item, and returns its parts. In {@code compare}, each value but the key becomes a comparison. */
+    /** Skips an item, and returns its parts. In {@code compare}, each value but the key or range becomes a comparison. */
     private static long skip(String list, int index, JsonParser json) throws IOException {
         boolean compares = list.equals(COMPARE);
         long comparisons = 0;
-        String key = "";
+        long keyBytes = 0;
         for (int depth = 1, tokens = 1; depth > 0; tokens++) {
             JsonToken token = json.nextToken();
             if (tokens > JsonObject.MAX_TOKENS) {
@@ -92,8 +94,8 @@ public final class TransactionLists {
             } else if (compares
                     && token.isScalarValue()
                     && json.getParsingContext().inObject()) {
-                if (json.currentName().startsWith("key")) {
-                    key = json.getText();
+                if (KEY_FIELD.matcher(json.currentName()).lookingAt()) {
+                    keyBytes += json.getText().getBytes(StandardCharsets.UTF_8).length;
                 } else {
                     comparisons++;
                 }
@@ -102,7 +104,7 @@ public final class TransactionLists {
         if (comparisons <= 1) {
             return 1;
         }
-        long repeated = (comparisons - 1) * key.getBytes(StandardCharsets.UTF_8).length; // the body has it only once
+        long repeated = (comparisons - 1) * keyBytes; // the body has it only once
         return comparisons + KEY_COPIES * repeated / MemoryBudget.TRANSACTION_PART_BYTES;
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.changes.KeyChange;
+import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -105,7 +106,7 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Even
 
     private void write(JsonGenerator json, KeyChange change) throws IOException {
         json.writeStartObject();
-        json.writeStringField("type", type(change));
+        json.writeStringField("type", type(change.kind()));
         KeyRecord record = change.record();
         if (record == null) {
             RecordJson.write(json, "key", change.key());
@@ -124,8 +125,8 @@ public record WatchFormat(boolean events, boolean previous, boolean values, Even
         json.writeEndObject();
     }
 
-    private static String type(KeyChange change) {
-        return switch (change.kind()) {
+    static String type(Change.Kind kind) {
+        return switch (kind) {
             case PUT, RECREATE -> "put";
             case DELETE -> "delete";
             case EXPIRE -> "expire";

@@ -47,7 +47,7 @@ public final class ListHandler {
     static final int DEFAULT_LIMIT = 100;
 
     /** A page ends with the record that exceeds this size. */
-    private static final long PAGE_BYTES = 1 << 20;
+    static final long PAGE_BYTES = 1 << 20;
 
     private static final List<String> NOT_WITH_CURSOR = List.of(
             "prefix",
@@ -59,7 +59,8 @@ public final class ListHandler {
             "delimiter",
             "consistency",
             "max_stale",
-            "revision");
+            "revision",
+            "at");
     private static final List<String> NOT_WITH_COUNT = List.of("limit", "reverse", "keys_only", "delimiter");
 
     private final ListService lists;
@@ -116,7 +117,7 @@ public final class ListHandler {
         return accept != null && ACCEPTS_LINES.matcher(accept).find();
     }
 
-    private static void refuse(Parameters parameters, List<String> names, String with) {
+    static void refuse(Parameters parameters, List<String> names, String with) {
         for (String name : names) {
             if (parameters.bytes(name) != null) {
                 throw ErrorResponses.badRequest("conflicting_parameters", name + " does not go with " + with);

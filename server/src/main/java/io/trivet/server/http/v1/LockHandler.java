@@ -76,7 +76,7 @@ public final class LockHandler {
      */
     private LockService.Request wanted(Request request, byte[] key, LockJson asked) {
         Command asking = new Command.Lock(key, asked.request(UNKNOWN_TICKET), false);
-        IdempotencyKey idempotencyKey = Idempotency.of(request, asking, null);
+        IdempotencyKey idempotencyKey = writes.idempotencyKey(request, asking, null);
         LockRequest wanted = asked.request(idempotencyKey == null ? randomTicket() : ticket(idempotencyKey));
         return new LockService.Request(
                 key,
@@ -88,7 +88,7 @@ public final class LockHandler {
     private static byte[] ticket(IdempotencyKey key) {
         MessageDigest digest = Sha256.digest();
         digest.update(key.value());
-        return digest.digest(key.digest());
+        return digest.digest(key.request());
     }
 
     private static byte[] randomTicket() {
@@ -135,7 +135,7 @@ public final class LockHandler {
             return writes.write(
                     request,
                     new Command.RenewLease(lock.lease()),
-                    Idempotency.of(request, renew, null),
+                    writes.idempotencyKey(request, renew, null),
                     new HeldLock(key, request.fencingToken()));
         });
     }

@@ -93,6 +93,9 @@ public final class EtcdErrors {
      */
     private static final Duration LEADERLESS_WAIT = Duration.ofSeconds(5);
 
+    /** Begins the error of a write that exceeds a quota. It is not etcd's error of a full store, which would mean the whole cluster. */
+    private static final String OVER_QUOTA = "etcdserver: quota exceeded: ";
+
     private EtcdErrors() {}
 
     private static GrpcStatus invalid(String text) {
@@ -129,6 +132,7 @@ public final class EtcdErrors {
             case "lease_exists" -> LEASE_EXISTS;
             case "key_not_found" -> KEY_NOT_FOUND;
             case "out_of_space" -> NO_SPACE;
+            case "quota_exceeded" -> new GrpcStatus(Code.RESOURCE_EXHAUSTED, OVER_QUOTA + problem.detail());
             case "overloaded", "rate_exceeded", "body_timeout" -> TOO_MANY_REQUESTS;
             case "no_leader" -> NO_LEADER;
             case "starting" -> STARTING;
@@ -154,6 +158,9 @@ public final class EtcdErrors {
 
     /** The HTTP status that Trivet's own API would return. */
     public static int httpStatus(GrpcStatus status) {
+        if (status.text().startsWith(OVER_QUOTA)) {
+            return 507;
+        }
         return status.equals(NO_USER) || status.equals(LOGIN_FAILED)
                 ? 401
                 : status.code().httpStatus();
