@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # name
-# How bin/trivet ends what a lock was for when the JVM that holds the lock is killed.
+# How bin/trivet ends the command of lock or exec when their JVM is killed.
 
 # Ends what has this in its environment, and is of this session. There is nothing when the JVM has come to its end.
 end_job() {
@@ -8,7 +8,7 @@ end_job() {
   for signal in TERM KILL; do
     processes=$(processes_with "$1")
     [ -n "$processes" ] || return 0
-    [ $signal = KILL ] || echo "$name: the lock is renewed no more, as its JVM was killed: the command is ended" >&2
+    [ $signal = KILL ] || echo "$name: its JVM was killed, so the command is terminated" >&2
     # shellcheck disable=SC2086  # several
     kill -s $signal $processes 2> /dev/null || true
     sleep 1

@@ -2,6 +2,7 @@ package io.trivet.server.cli;
 
 import io.trivet.server.cli.archive.ArchiveCommand;
 import io.trivet.server.cli.changes.ChangeCommands;
+import io.trivet.server.cli.follow.FollowCommands;
 import io.trivet.server.cli.migrate.MigrateCommand;
 import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.options.HelpRequest;
@@ -155,6 +156,7 @@ public final class Main extends CommandGroup {
     private static CommandLine commandLine(Terminal terminal, String... arguments) {
         List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
         withTerminal.addAll(ChangeCommands.of(terminal));
+        withTerminal.addAll(FollowCommands.of(terminal));
         withTerminal.addAll(TeamCommands.of(terminal));
         withTerminal.add(new ExportCommand(terminal));
         withTerminal.add(new ImportCommand(terminal));

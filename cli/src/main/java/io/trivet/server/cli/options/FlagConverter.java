@@ -36,6 +36,13 @@ public abstract class FlagConverter<T> implements ITypeConverter<T> {
         }
     }
 
+    /** How long changes must pause before a command reacts. */
+    public static final class Settle extends FlagConverter<Duration> {
+        Settle() {
+            super(ValueType.duration("0ms", "1h"));
+        }
+    }
+
     /** A lock's TTL, which must be long enough to renew it in time. */
     public static final class LockTime extends FlagConverter<Duration> {
         LockTime() {

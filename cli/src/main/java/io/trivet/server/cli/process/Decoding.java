@@ -98,7 +98,8 @@ public final class Decoding {
                 + ", the charset of the locale, or has U+FFFD; convert it, or set LC_ALL";
     }
 
-    static Charset charset() {
+    /** The charset in which the JVM passes arguments, variables and file names to the system. */
+    public static Charset charset() {
         return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     }
 

@@ -1,4 +1,7 @@
-/** The process: its exit, signals, logging, JVM properties, descriptors and arguments. Loggers keep their released names. */
+/**
+ * The process: its exit, signals, logging, JVM properties, descriptors and arguments, and the programs that it runs for the user. Loggers
+ * keep their released names.
+ */
 @NullMarked
 package io.trivet.server.cli.process;
 

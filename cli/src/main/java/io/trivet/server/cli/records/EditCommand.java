@@ -4,6 +4,7 @@ import io.trivet.client.ConditionFailedException;
 import io.trivet.client.KeyValue;
 import io.trivet.client.Keys;
 import io.trivet.client.TrivetClient;
+import io.trivet.server.cli.process.Program;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
 import io.trivet.statemachine.disk.Disk;

@@ -6,6 +6,7 @@ import io.trivet.client.LockOptions;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.process.Program;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
 import java.io.IOException;
@@ -33,9 +34,6 @@ import picocli.CommandLine.Parameters;
             "To make a write conditional on the lock: curl -H \"Kv-Lock: $TRIVET_LOCK\" …"
         })
 final class LockCommand extends RecordCommand {
-    private static final int CANNOT_RUN = 126;
-    private static final int NOT_FOUND = 127;
-
     /**
      * The TTL is divided by this to get the command's grace period. A lock counts as lost when a tenth of its TTL is
      * left. Half of that is for the command to exit, and half for killing it.
@@ -89,10 +87,7 @@ final class LockCommand extends RecordCommand {
 
     @Override
     protected ExitCode run(TrivetClient client) throws Exception {
-        List<String> words = spec.commandLine().getParseResult().originalArgs();
-        if (!words.subList(words.size() - command.size(), words.size()).equals(command)) {
-            throw misuse("an option after the command may be meant for it; put those of lock first, and then --");
-        }
+        requireLast(command);
         Optional<Lock> lock =
                 wait == null ? Optional.of(client.lock(name, this::choose)) : client.tryLock(name, wait, this::choose);
         if (lock.isEmpty()) {
@@ -132,7 +127,7 @@ final class LockCommand extends RecordCommand {
             awaitExit(program);
         } catch (IOException e) {
             warn(String.valueOf(e.getMessage()));
-            commandExitCode = String.valueOf(e.getMessage()).matches(".*error[=:] ?2\\b.*") ? NOT_FOUND : CANNOT_RUN;
+            commandExitCode = Program.exitCodeOf(e);
         }
     }
 
@@ -141,7 +136,7 @@ final class LockCommand extends RecordCommand {
             commandExitCode = program.waitFor();
             if (!program.awaitAll(CHILD_WARNING_DELAY)) {
                 warn("the command has exited, but processes that it started still run; the lock is kept until then");
-                program.awaitAll(Duration.ofNanos(Long.MAX_VALUE));
+                program.awaitAll();
             }
         } catch (InterruptedException e) {
             program.terminate(ttl.dividedBy(GRACE_DIVISOR));
@@ -150,7 +145,7 @@ final class LockCommand extends RecordCommand {
     }
 
     @Override
-    int number(ExitCode code) {
+    protected int number(ExitCode code) {
         return code == ExitCode.OK ? commandExitCode : super.number(code);
     }
 }

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -102,8 +103,22 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
     }
 
     /** The process's exit code for a result. */
-    int number(ExitCode code) {
+    protected int number(ExitCode code) {
         return code.code();
+    }
+
+    /** How long a call is retried. */
+    protected final Duration timeout() {
+        return timeout;
+    }
+
+    /** Refuses a command line in which this command's options have taken words from the user's command. */
+    protected final void requireLast(List<String> command) {
+        List<String> words = spec.commandLine().getParseResult().originalArgs();
+        if (!words.subList(words.size() - command.size(), words.size()).equals(command)) {
+            throw misuse("an option after the command may be meant for it; put those of " + spec.name()
+                    + " first, and then --");
+        }
     }
 
     private int fail(ExitCode code, String why) {

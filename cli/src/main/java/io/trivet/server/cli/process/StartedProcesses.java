@@ -1,4 +1,4 @@
-package io.trivet.server.cli.records;
+package io.trivet.server.cli.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.records;
+package io.trivet.server.cli.process;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

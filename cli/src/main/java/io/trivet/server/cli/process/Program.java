@@ -1,22 +1,24 @@
-package io.trivet.server.cli.records;
+package io.trivet.server.cli.process;
 
-import io.trivet.server.cli.process.Launcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user's program that runs in the foreground for this process: it has the same terminal and environment, and signals
  * are forwarded to it.
  */
-final class Program implements AutoCloseable {
+public final class Program implements AutoCloseable {
     /** Termination signals, which go to the program and all its descendants. Other signals go only to the program. */
     private static final Set<String> TERMINATING = Set.of("HUP", "INT", "QUIT", "TERM");
 
@@ -32,14 +34,33 @@ final class Program implements AutoCloseable {
     private static final List<String> FORWARDED =
             List.of("HUP", "INT", "TERM", "USR1", "USR2", "ALRM", "WINCH", FOR_QUIT);
 
-    private final Process process;
-    private final StartedProcesses all;
+    /** Room for what the system adds to the arguments: the program's path, and the interpreter of a script. */
+    private static final String RESERVE = " ".repeat(4096);
+
+    private static final Duration FOR_EVER = Duration.ofNanos(Long.MAX_VALUE);
+    private static final int CANNOT_RUN = 126;
+    private static final int NOT_FOUND = 127;
+
+    private final List<String> command;
+    private final Set<String> received = ConcurrentHashMap.newKeySet();
     private final Signals signals;
 
-    private Program(Process process, StartedProcesses all, Signals signals) {
-        this.process = process;
-        this.all = all;
-        this.signals = signals;
+    /** Null only until the first start. Starts and signals are synchronized, so that no signal misses a new process. */
+    private volatile @Nullable Started started;
+
+    private record Started(Process process, StartedProcesses all) {}
+
+    private Program(List<String> command, Map<String, String> environment) throws IOException {
+        this.command = withoutBlockedSignals(command);
+        synchronized (this) {
+            signals = Signals.handle(FORWARDED, signal -> forward(signal.equals(FOR_QUIT) ? "QUIT" : signal));
+            try {
+                launch(environment);
+            } catch (IOException e) {
+                signals.close();
+                throw e;
+            }
+        }
     }
 
     /**
@@ -48,26 +69,71 @@ final class Program implements AutoCloseable {
      * @param environment the variables to add
      * @throws IOException when it cannot be started
      */
-    static Program start(List<String> command, Map<String, String> environment) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(withoutBlockedSignals(command))
-                .inheritIO()
-                .redirectOutput(Launcher.outputForChild());
+    public static Program start(List<String> command, Map<String, String> environment) throws IOException {
+        return new Program(command, environment);
+    }
+
+    /** The exit code with which a shell reports that a program cannot be started. */
+    public static int exitCodeOf(IOException failedStart) {
+        return String.valueOf(failedStart.getMessage()).matches(".*error[=:] ?2\\b.*") ? NOT_FOUND : CANNOT_RUN;
+    }
+
+    private void launch(Map<String, String> environment) throws IOException {
+        ProcessBuilder builder = builder(command, environment).inheritIO().redirectOutput(Launcher.outputForChild());
+        String mark = StartedProcesses.mark(builder.environment());
+        Process process = builder.start();
+        started = new Started(process, new StartedProcesses(process.toHandle(), mark));
+    }
+
+    private static ProcessBuilder builder(List<String> command, Map<String, String> environment) {
+        ProcessBuilder builder = new ProcessBuilder(command);
         restore(builder.environment());
         builder.environment().putAll(environment);
-        String mark = StartedProcesses.mark(builder.environment());
-        CompletableFuture<Program> started = new CompletableFuture<>();
-        Signals signals = Signals.handle(
-                FORWARDED,
-                signal -> started.thenAccept(program -> program.forward(signal.equals(FOR_QUIT) ? "QUIT" : signal)));
-        try {
-            Process process = builder.start();
-            Program program = new Program(process, new StartedProcesses(process.toHandle(), mark), signals);
-            started.complete(program);
-            return program;
-        } catch (IOException e) {
-            signals.close();
-            throw e;
+        return builder;
+    }
+
+    /**
+     * Tries whether the system would start the program with other variables. Its limits on their size differ between machines.
+     *
+     * @throws IOException when it would not
+     */
+    public void checkStart(Map<String, String> environment) throws IOException, InterruptedException {
+        builder(concat(List.of("true", RESERVE), command), environment).start().waitFor();
+    }
+
+    /**
+     * Terminates the program, and starts it with other variables once all its processes have exited.
+     *
+     * @return false if a signal has asked the program to stop; it is then left to that, and not started again
+     * @throws IOException when it cannot be started
+     */
+    public boolean restart(Map<String, String> environment, Duration grace) throws IOException, InterruptedException {
+        if (isAskedToStop()) {
+            return false;
         }
+        terminate(grace);
+        awaitAll();
+        synchronized (this) {
+            if (isAskedToStop()) {
+                return false;
+            }
+            launch(environment);
+            return true;
+        }
+    }
+
+    /** SIGHUP does not count, as many servers reload on it. */
+    private boolean isAskedToStop() {
+        return Stream.of("INT", "QUIT", "TERM").anyMatch(this::hasReceived);
+    }
+
+    /** Whether this process has received a signal, such as TERM, since it has started the program. */
+    public boolean hasReceived(String signal) {
+        return received.contains(signal);
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started);
     }
 
     private static List<String> withoutBlockedSignals(List<String> command) {
@@ -107,11 +173,14 @@ final class Program implements AutoCloseable {
     }
 
     /** Forwards a signal with {@code kill}, because Java itself can send only SIGTERM and SIGKILL. */
-    private void forward(String signal) {
-        if (OF_TERMINAL.contains(signal) && isInForeground()) {
+    private synchronized void forward(String signal) {
+        received.add(signal);
+        if (started == null || (OF_TERMINAL.contains(signal) && isInForeground())) {
             return;
         }
-        Set<ProcessHandle> receivers = TERMINATING.contains(signal) ? all.running() : Set.of(process.toHandle());
+        Set<ProcessHandle> receivers = TERMINATING.contains(signal)
+                ? started().all.running()
+                : Set.of(started().process.toHandle());
         String pids = receivers.stream()
                 .filter(ProcessHandle::isAlive)
                 .map(receiver -> String.valueOf(receiver.pid()))
@@ -136,17 +205,28 @@ final class Program implements AutoCloseable {
     }
 
     /** Waits for the program itself, and returns its exit code, or 128 plus the number of the signal that killed it. */
-    int waitFor() throws InterruptedException {
-        return process.waitFor();
+    public int waitFor() throws InterruptedException {
+        return started().process.waitFor();
+    }
+
+    /** Returns a new future, which completes when the program's current process has exited. */
+    public CompletableFuture<?> onExit() {
+        return started().process.onExit();
     }
 
     /** Waits until the program and all its descendants have exited. Returns false on timeout. */
-    boolean awaitAll(Duration limit) throws InterruptedException {
-        return all.awaitExit(limit);
+    public boolean awaitAll(Duration limit) throws InterruptedException {
+        return started().all.awaitExit(limit);
+    }
+
+    /** Waits without a limit until the program and all its descendants have exited. */
+    public void awaitAll() throws InterruptedException {
+        awaitAll(FOR_EVER);
     }
 
     /** Sends SIGTERM to the program and all its descendants, and kills those that remain after the grace period. */
-    void terminate(Duration grace) throws InterruptedException {
+    public void terminate(Duration grace) throws InterruptedException {
+        StartedProcesses all = started().all;
         all.running().forEach(ProcessHandle::destroy);
         if (all.awaitExit(grace)) {
             return;
