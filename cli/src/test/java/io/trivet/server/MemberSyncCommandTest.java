@@ -71,6 +71,16 @@ class MemberSyncCommandTest {
     }
 
     @Test
+    void when_theTokenIsRefusedMidway_then_itWaitsForAnother_butNotAtTheStart() throws IOException {
+        Answer refused = problem(401, "unauthenticated");
+        script.addAll(List.of(status(SURPLUS), refused, status(SURPLUS), OK, status(""), OK, status("")));
+        sync(0, "waiting: unauthenticated\nin sync");
+
+        script.add(refused);
+        sync(ExitCode.CLUSTER.code(), "not in sync: unauthenticated");
+    }
+
+    @Test
     void when_theTokenLacksOperate_then_itFailsAtOnce() throws IOException {
         script.addAll(List.of(status(SURPLUS), problem(403, "forbidden")));
 

@@ -302,6 +302,28 @@ class MigrateCommandTest {
     }
 
     @Test
+    void when_theTokenFileIsRotatedLate_then_theCopyGoesOn() throws Exception {
+        Path file = Files.writeString(folder.resolve("token"), "old");
+        Path root = Files.writeString(folder.resolve("root"), "old");
+        node.restartWith("auth.root_token_file=" + root);
+        try (Running migrate = new Running(node, "migrate", "--from=" + etcd.uri(""), "--token-file=" + file)) {
+            migrate.awaitPrinted("all records are copied");
+            Files.writeString(root, "new");
+            migrate.await(() -> {
+                etcd.send("PUT", "/v1/kv/later", "1");
+                return node.send("GET", "/metrics", null, "Authorization", "Bearer new")
+                        .body()
+                        .lines()
+                        .anyMatch(line -> line.contains("grpc_code=\"Unauthenticated\""));
+            });
+            Files.writeString(file, "new");
+            etcd.send("PUT", "/v1/kv/last", "1");
+            migrate.await(() ->
+                    node.status("GET", "/v1/kv/last?consistency=stale", null, "Authorization", "Bearer new") == 200);
+        }
+    }
+
+    @Test
     void when_etcdHasUsers_then_theyComeWithTheirPasswords() throws Exception {
         call(etcd, "auth/user/add", "{'name':'root','password':'pässword'}");
         call(etcd, "auth/user/grant", "{'user':'root','role':'root'}");

@@ -76,13 +76,15 @@ public final class TrivetClientBuilder {
      * @throws IllegalArgumentException if it has a character that no token has, such as a line break in its middle
      */
     public TrivetClientBuilder token(String newToken) {
-        String clean = BearerToken.clean(newToken);
-        return token(() -> clean);
+        return token(BearerToken.fixed(newToken));
     }
 
     /**
      * Sets a token that may change. The supplier is called for each request, including renewals, and must not block. If it throws, or its
      * token is malformed, a blocking call throws {@link IllegalStateException} with that cause.
+     *
+     * <p>Once a node has served the client, a call that gets 401 is retried until its timeout. So the old token may be revoked just before
+     * the supplier has the new one.
      */
     public TrivetClientBuilder token(Supplier<String> newToken) {
         token = Objects.requireNonNull(newToken, "token");

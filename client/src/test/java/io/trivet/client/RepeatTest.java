@@ -231,6 +231,42 @@ class RepeatTest {
     }
 
     @Test
+    void when_aSuppliedTokenIsRefused_then_itIsRetriedOnlyIfTheClientWasServed() throws Exception {
+        String refused = problem(401, "unauthenticated", "not_applied");
+        try (FakeNode node = new FakeNode(refused, WRITTEN, refused, WRITTEN, WRITTEN, refused, WRITTEN);
+                TrivetClient supplied = TrivetClient.builder(node.uri().toString())
+                        .token(() -> "t")
+                        .build();
+                TrivetClient fixed =
+                        TrivetClient.builder(node.uri().toString()).token("t").build()) {
+            assertEquals(
+                    401,
+                    assertThrows(TrivetException.class, () -> supplied.put("a", "1"))
+                            .status());
+            supplied.put("a", "1");
+            supplied.put("a", "1");
+            fixed.put("a", "1");
+            assertEquals(
+                    401,
+                    assertThrows(TrivetException.class, () -> fixed.put("a", "1"))
+                            .status());
+        }
+    }
+
+    @Test
+    void when_theTokenHasChangedDuringTheFirstRequest_then_its401IsRetried() throws Exception {
+        Iterator<String> tokens = List.of("old", "new", "new").iterator();
+        try (FakeNode node = new FakeNode(problem(401, "unauthenticated", "not_applied"), WRITTEN);
+                TrivetClient client = TrivetClient.builder(node.uri().toString())
+                        .token(tokens::next)
+                        .build()) {
+            client.put("a", "1");
+            assertEquals("Bearer old", node.take().headers().get("authorization"));
+            assertEquals("Bearer new", node.take().headers().get("authorization"));
+        }
+    }
+
+    @Test
     void when_theTokenIsMissingForARetry_then_theFirstAttemptMayHaveBeenDone() throws Exception {
         Iterator<String> tokens = List.of("only once").iterator();
         try (FakeNode node = new FakeNode(CLOSE);

@@ -47,6 +47,7 @@ final class Exchange {
 
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final int MAX_DOUBLINGS = 4;
+    private static final long ROTATION_PAUSE_MILLIS = 250;
 
     private final Transport transport;
     private final Call call;
@@ -58,6 +59,9 @@ final class Exchange {
 
     /** When the current run of failures began. */
     private long failingSince;
+
+    /** The token of the latest attempt. */
+    private String token = "";
 
     private int attempts;
     private volatile boolean isUnsure;
@@ -197,7 +201,7 @@ final class Exchange {
         // The node should time out first, as its own response says more than none.
         Duration serverTime = shortest(time.multipliedBy(4).dividedBy(5), MAX_SERVER_TIME);
         Map<String, String> headers = new LinkedHashMap<>(call.headers);
-        String token = transport.token();
+        token = transport.token().current();
         if (!token.isEmpty()) {
             headers.put("Authorization", "Bearer " + token);
         }
@@ -233,7 +237,11 @@ final class Exchange {
         }
         int nodes = transport.nodes().size();
         boolean mayRepeat = transport.repeats() && (call.kind != Call.Kind.WRITE || !isUnsure);
-        if (call.isEnough(given) || !mayRepeat) {
+        if (mayRepeat && awaitsRotation(given)) {
+            transport.nodes().failed(given.node()); // the nodes reload a root token one by one
+            pause(ROTATION_PAUSE_MILLIS);
+            return;
+        } else if (call.isEnough(given) || !mayRepeat) {
             end(given);
             return;
         } else if (mayBeDeadConnection && excused.add(given.node())) {
@@ -264,6 +272,13 @@ final class Exchange {
         }
     }
 
+    /** A hedged call does not wait, because the tenure that it is for retries it, and must know why it fails. */
+    private boolean awaitsRotation(CallResult given) {
+        return given.status() == 401
+                && call.hedgedTimeout == null
+                && transport.token().mayBeRotating(token);
+    }
+
     private boolean allRefuseConnections() {
         return silent.size() == transport.nodes().size()
                 && silent.values().stream()
@@ -284,6 +299,7 @@ final class Exchange {
         Map<URI, Throwable> nodes = silent.isEmpty() ? given.silent() : Collections.unmodifiableMap(silent);
         CallResult ended = given.ended(isUnsure && !given.isDecided(), nodes);
         transport.noteIncarnation(ended);
+        transport.token().note(ended);
         result.complete(
                 call.goneCode != null && ended.code().equals("compacted") ? ended.withCode(call.goneCode) : ended);
     }

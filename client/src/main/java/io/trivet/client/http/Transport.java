@@ -43,7 +43,7 @@ public final class Transport implements AutoCloseable {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
     private final Nodes nodes;
-    private final Supplier<String> token;
+    private final BearerToken token;
     private final boolean repeats;
     private final boolean failsFast;
     private final Clock clock;
@@ -83,7 +83,7 @@ public final class Transport implements AutoCloseable {
             Clock clock) {
         this.nodes = new Nodes(nodes);
         this.clock = clock;
-        this.token = token;
+        this.token = new BearerToken(token);
         this.repeats = repeats;
         this.failsFast = failsFast;
         SSLContext context = tls != null ? tls : defaultTls(nodes);
@@ -242,8 +242,8 @@ public final class Transport implements AutoCloseable {
         return callbacks;
     }
 
-    String token() {
-        return BearerToken.clean(token.get());
+    BearerToken token() {
+        return token;
     }
 
     /** True from the start of {@link #close}, before any call has failed. */

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class Connection implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration ROTATION_PAUSE = Duration.ofMillis(250);
     private static final int MAX_MESSAGE_BYTES = 32 << 20;
     private static final int WINDOW_BYTES = 4 << 20;
 
@@ -146,28 +147,48 @@ final class Connection implements AutoCloseable {
 
     private <R extends Message> List<R> callLoggedIn(String method, List<? extends Message> requests, R type)
             throws StatusException, InterruptedException {
-        if (token != null) {
+        AuthenticateRequest login = peer.login();
+        if (login == null) {
+            return callWithToken(method, requests, type);
+        } else if (token != null) {
             try {
                 return send(method, requests, type);
             } catch (StatusException e) {
-                if (peer.login() == null || !Peer.isAboutToken(e.getStatus())) {
+                if (!Peer.isAboutToken(e.getStatus())) {
                     throw e;
                 }
                 token = null;
             }
         }
-        token = logIn();
+        token = logIn(login);
         return send(method, requests, type);
     }
 
-    private String logIn() throws StatusException, InterruptedException {
-        AuthenticateRequest login = peer.login();
+    /** Retries a refused token until the timeout if the peer has served this connection: the token may be in a rotation. */
+    private <R extends Message> List<R> callWithToken(String method, List<? extends Message> requests, R type)
+            throws StatusException, InterruptedException {
+        long start = System.nanoTime();
+        while (true) {
+            String sent = peer.token().get();
+            token = sent;
+            try {
+                return send(method, requests, type);
+            } catch (StatusException e) {
+                boolean mayBeRotating =
+                        hasResponded && !sent.isEmpty() && e.getStatus().getCode() == Status.Code.UNAUTHENTICATED;
+                if (!mayBeRotating || System.nanoTime() - start > timeout.toNanos()) {
+                    throw e;
+                }
+                Thread.sleep(ROTATION_PAUSE);
+            }
+        }
+    }
+
+    private String logIn(AuthenticateRequest login) throws StatusException, InterruptedException {
         try {
-            return login == null
-                    ? peer.token()
-                    : send("etcdserverpb.Auth/Authenticate", List.of(login), AuthenticateResponse.getDefaultInstance())
-                            .get(0)
-                            .getToken();
+            return send("etcdserverpb.Auth/Authenticate", List.of(login), AuthenticateResponse.getDefaultInstance())
+                    .get(0)
+                    .getToken();
         } catch (StatusException e) {
             if (String.valueOf(e.getStatus().getDescription()).contains("authentication is not enabled")) {
                 return "";

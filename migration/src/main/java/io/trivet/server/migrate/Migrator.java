@@ -135,7 +135,7 @@ public final class Migrator implements AutoCloseable {
      */
     private MigrationStatus statusAsUserOf(Peer from, CallException refusal)
             throws CallException, InterruptedException {
-        Peer asUser = new Peer(Peer.TRIVET, cluster.nodes(), cluster.tls(), "", from.login());
+        Peer asUser = new Peer(Peer.TRIVET, cluster.nodes(), cluster.tls(), () -> "", from.login());
         if (refusal.kind() == CallException.Kind.NEEDS_TOKEN
                 && from.login() != null
                 && (cluster.isEncrypted() || !from.isEncrypted())) {

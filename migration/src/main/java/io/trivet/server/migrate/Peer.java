@@ -12,6 +12,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the side's name in messages
  * @param tls null for the JVM's default
- * @param token empty for none
+ * @param token supplies that of each call; empty for none
  * @param login null for none
  */
 public record Peer(
         String name,
         List<URI> nodes,
         @Nullable SSLContext tls,
-        String token,
+        Supplier<String> token,
         @Nullable AuthenticateRequest login) {
     public static final String ETCD = "etcd";
     public static final String TRIVET = "the cluster";

@@ -88,7 +88,7 @@ final class SecondEtcdMember implements AutoCloseable {
     }
 
     private EtcdApiReads connect(URI node) throws CallException, InterruptedException {
-        Connection opened = new Connection(new Peer(peer.name(), List.of(node), peer.tls(), "", peer.login()));
+        Connection opened = new Connection(new Peer(peer.name(), List.of(node), peer.tls(), () -> "", peer.login()));
         connection = opened;
         EtcdApiReads other = new EtcdApiReads(opened);
         opened.setTimeout(PROBE_TIMEOUT);

@@ -30,7 +30,7 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
 
     private boolean requiresCertificates() throws InterruptedException {
         return endpoints.hasCertificate()
-                && AnonymousAccess.at(new Peer(Peer.TRIVET, cluster.nodes(), endpoints.anonymousTls(), "", null))
+                && AnonymousAccess.at(new Peer(Peer.TRIVET, cluster.nodes(), endpoints.anonymousTls(), () -> "", null))
                         == AnonymousAccess.CANNOT_CONNECT;
     }
 

@@ -84,7 +84,7 @@ public final class MigrateCommand extends ClusterCommand {
         }
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         LIBRARIES.forEach(logger -> logger.setLevel(Level.OFF));
-        Peer cluster = new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), endpoints.token(), null);
+        Peer cluster = new Peer(Peer.TRIVET, endpoints.all(), endpoints.tls(), endpoints.tokens(), null);
         try (Migrator migrator = new Migrator(cluster, this::print, this::warn, new ProgressLine(this::print)::show);
                 TrivetClient client = endpoints.connect()) {
             if (aborts) {

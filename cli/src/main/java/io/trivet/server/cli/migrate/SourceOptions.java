@@ -79,7 +79,7 @@ final class SourceOptions {
         if (nodes.isEmpty()) {
             throw wrong("name the members of etcd with --from");
         }
-        return new Peer(Peer.ETCD, nodes, cluster.tls(trusted, own, ownKey), "", login());
+        return new Peer(Peer.ETCD, nodes, cluster.tls(trusted, own, ownKey), () -> "", login());
     }
 
     /** Whether {@link #peer} has a password or a client certificate. */
@@ -89,7 +89,7 @@ final class SourceOptions {
 
     /** The result of {@link #peer} without its credentials. */
     Peer stranger(Peer etcd, Endpoints cluster) {
-        return new Peer(Peer.ETCD, etcd.nodes(), cluster.anonymousTls(Endpoints.given(authorities)), "", null);
+        return new Peer(Peer.ETCD, etcd.nodes(), cluster.anonymousTls(Endpoints.given(authorities)), () -> "", null);
     }
 
     /** Parses a member's URL. As in etcdctl, TLS files imply https when no scheme is given. */

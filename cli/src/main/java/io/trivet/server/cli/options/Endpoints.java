@@ -8,7 +8,6 @@ import io.trivet.client.http.Call;
 import io.trivet.client.http.CallResult;
 import io.trivet.client.http.SystemClock;
 import io.trivet.client.http.Transport;
-import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.text.NodeUrl;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -59,6 +59,9 @@ public final class Endpoints {
 
     /** The configuration that goes with endpoints that the user has chosen; null until it is needed. */
     private @Nullable InstalledNode chosen;
+
+    /** Null until a token was read. */
+    private @Nullable FileToken fileToken;
 
     @Option(
             names = "--endpoint",
@@ -270,8 +273,7 @@ public final class Endpoints {
 
     /** Opens a transport to all nodes, for a call that the client has no method for. */
     public Transport transport(Duration connectTimeout) throws ConfigException {
-        String token = token();
-        return new Transport(all(), tls(), connectTimeout, () -> token, true, true, new SystemClock());
+        return new Transport(all(), tls(), connectTimeout, tokens(), true, true, new SystemClock());
     }
 
     /** Like {@link #connect()}, but tries the node that sent a status first, and then the other members. */
@@ -288,7 +290,7 @@ public final class Endpoints {
         TrivetClientBuilder builder = TrivetClient.builder(
                         nodes.stream().map(URI::toString).toArray(String[]::new))
                 .inOrder()
-                .token(token());
+                .token(tokens());
         if (nodes.size() == 1) {
             builder.connectTimeout(HANDSHAKE);
         }
@@ -301,15 +303,26 @@ public final class Endpoints {
         return areOfInstalledNode() ? installed.file() : config;
     }
 
-    /** Reads the token from its file. Empty if there is none. A client certificate may be a login, which the root token must not replace. */
-    public String token() {
+    /** The token that its file has now. Empty if there is none. */
+    String token() {
+        return tokens().get();
+    }
+
+    /**
+     * Supplies the token for each request, and follows the rotations of its file. A client certificate may be a login, which the root token
+     * must not replace.
+     */
+    public synchronized Supplier<String> tokens() {
         Path file = given(tokenFile);
         if (file == null && given(certificate) == null) {
             InstalledNode node = configured();
             file = node == null ? null : node.rootTokenFile();
         }
         try {
-            return file == null ? "" : TokenFile.read(file);
+            if (file != null && fileToken == null) {
+                fileToken = new FileToken(file);
+            }
+            return fileToken == null ? () -> "" : fileToken;
         } catch (IOException e) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "cannot read the token in " + file + ": " + Disk.reason(e), e);

@@ -99,6 +99,9 @@ final class MemberSync {
     private PollTimeout timeout;
     private int failedTransfers;
 
+    /** Whether a node has accepted the token, so that a later 401 may be due to its rotation. */
+    private boolean wasServed;
+
     MemberSync(Nodes nodes, MembershipGoal goal, Limit limit, Report report) {
         this.nodes = nodes;
         this.goal = goal;
@@ -112,6 +115,7 @@ final class MemberSync {
         while (true) {
             try {
                 Optional<ClusterStatus> status = nodes.status();
+                wasServed = true;
                 if (status.isPresent()) {
                     SyncPlan plan = new SyncPlan(goal, status.get());
                     Optional<String> refusal = plan.refusal();
@@ -220,7 +224,8 @@ final class MemberSync {
     }
 
     private void await(TrivetException failure) throws ClusterException, InterruptedException {
-        if (!TRANSIENT.contains(failure.status()) && !TRANSIENT_CODES.contains(failure.code())) {
+        boolean mayBeRotating = wasServed && failure.status() == 401;
+        if (!mayBeRotating && !TRANSIENT.contains(failure.status()) && !TRANSIENT_CODES.contains(failure.code())) {
             throw stopped(ClientFailure.detail(failure));
         }
         await(ClientFailure.detail(failure));

@@ -157,9 +157,12 @@ class EndpointsTest {
         Asking command = new Asking("");
         new CommandLine(command).parseArgs("--token-file", file.toString());
         assertEquals("secret", command.endpoints.token());
-        new CommandLine(command)
-                .parseArgs("--token-file", folder.resolve("none").toString());
-        assertThrows(ParameterException.class, command.endpoints::token);
+        Files.delete(file);
+        assertEquals("secret", command.endpoints.token());
+
+        Asking later = new Asking("");
+        new CommandLine(later).parseArgs("--token-file", file.toString());
+        assertThrows(ParameterException.class, later.endpoints::token);
     }
 
     @Test
