@@ -154,6 +154,28 @@ class SessionCommandTest {
         run("lock", "lock/a b", "--wait", "0", "--", "sh", "-c", "kill -9 $$").fails(137);
     }
 
+    @Test
+    void when_aLockIsHeldAtLeastAnHour_then_itOutlastsEvenAFailedJob_andOthersDoNotWait() {
+        run("lock", "cron/a", "--hold-at-least", "1h", "--", "sh", "-c", "exit 3")
+                .fails(3);
+        String json = run("get", "cron/a", "--json").out();
+        assertTrue(json.matches("(?s).*\"ttl\":\"35[0-9]{2}([0-9]{3}m)?s\".*"), json);
+        run("lock", "cron/a", "--hold-at-least", "1h", "--", "true").fails(1, "cron/a is locked");
+
+        run("lock", "cron/b", "--hold-at-least", "1ms", "--", "sleep", "0.01").succeeds();
+        run("get", "cron/b").fails(1);
+    }
+
+    @Test
+    void when_theCodeForAHeldLockIsChosen_then_itDiffersFromTheCommands() {
+        put("code/a", "me");
+        run("lock", "code/a", "--wait", "0", "--conflict-exit-code", "75", "true")
+                .fails(75, "is locked, by me");
+        assertEquals(new Run(0, "", ""), run("lock", "code/a", "--wait", "0", "--conflict-exit-code", "0", "false"));
+        run("lock", "code/b", "--conflict-exit-code", "75", "false").fails(1);
+        run("lock", "code/b", "--conflict-exit-code", "256", "true").fails(2);
+    }
+
     /** In a process of its own, whose standard error the shell writes to. */
     @Test
     @Tag("gate")

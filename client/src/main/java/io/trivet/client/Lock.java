@@ -6,6 +6,7 @@ import io.trivet.client.http.Tenure;
 import io.trivet.client.http.Transport;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,10 @@ public final class Lock implements AutoCloseable {
     private final long token;
     private final String incarnation;
     private final Tenure tenure;
+    private final Duration minHold;
+
+    /** When the grant has arrived, which is after the cluster has made it. */
+    private final long grantedNanos;
 
     /** The tenure whose TTL keeps the record in the cluster: the lock's own, or its lease's. */
     private final Tenure keeper;
@@ -61,6 +66,8 @@ public final class Lock implements AutoCloseable {
         this.key = key;
         this.token = token;
         this.incarnation = incarnation;
+        this.minHold = options.minHold();
+        this.grantedNanos = transport.nanoTime();
         Lease lease = options.lease();
         if (lease == null) {
             tenure = new Tenure(transport, options.ttl(), sentNanos);
@@ -127,6 +134,11 @@ public final class Lock implements AutoCloseable {
         return tenure.lost();
     }
 
+    /** Returns why the renewals since the last successful one have failed, such as with a 401; empty if none has. */
+    public Optional<TrivetException> renewalFailure() {
+        return Optional.ofNullable(keeper.refusal()).map(response -> new TrivetException(response, ""));
+    }
+
     /**
      * Runs a task in this thread, and then releases the lock. If the lock is lost meanwhile, or another thread releases it, this thread is
      * interrupted.
@@ -169,7 +181,9 @@ public final class Lock implements AutoCloseable {
     }
 
     private LockLostException lostException(@Nullable Throwable cause) {
-        return new LockLostException("the lock " + key + " is no longer held", cause);
+        String why =
+                renewalFailure().map(failure -> ": " + failure.getMessage()).orElse("");
+        return new LockLostException("the lock " + key + " is no longer held" + why, cause);
     }
 
     /** Interrupts a thread at most once, and never after its task has finished. */
@@ -201,22 +215,28 @@ public final class Lock implements AutoCloseable {
 
     /**
      * Releases the lock, even if the client is closed meanwhile. The future completes when others can have it, or after at most 15 s
-     * without a response. The client then retries in the background, until the lock or its lease expires.
+     * without a response. The client then retries in the background, until the lock or its lease expires. Before
+     * {@link LockOptions#holdAtLeast} has passed, it instead sets the lock to expire then.
      */
     public CompletableFuture<Void> release() {
-        return transport.callbacks().observe(giveBack());
+        return transport.callbacks().observe(giveBack(minHold));
     }
 
-    private CompletableFuture<Void> giveBack() {
+    /** @param hold how long after its grant the lock is to be free */
+    CompletableFuture<Void> giveBack(Duration hold) {
         releaser.compareAndSet(null, Thread.currentThread());
         tenure.end(Tenure.End.RELEASED);
-        return transport.giveBack(
-                call(key, token, incarnation, "DELETE", tenure.timeout()), response -> null, keeper::isWithinTtl);
+        Duration rest = hold.minusNanos(transport.nanoTime() - grantedNanos);
+        Call call = rest.toMillis() < 1
+                ? call(key, token, incarnation, "DELETE", tenure.timeout())
+                : call(key, token, incarnation, "PUT", tenure.timeout())
+                        .body(Json.bytes(Json.object().put("ttl", Json.duration(rest))));
+        return transport.giveBack(call, response -> null, keeper::isWithinTtl);
     }
 
     /** Releases the lock as {@link #release} does, and waits for that. An interrupted thread waits too, and stays interrupted. */
     @Override
     public void close() {
-        Blocking.close(giveBack(), Tenure.MAX_TIMEOUT);
+        Blocking.close(giveBack(minHold), Tenure.MAX_TIMEOUT);
     }
 }

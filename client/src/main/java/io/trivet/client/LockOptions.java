@@ -16,12 +16,16 @@ public final class LockOptions {
     private Duration ttl = Duration.ofSeconds(30);
     private String value = "";
     private @Nullable Lease lease;
+    private Duration minHold = Duration.ZERO;
 
     LockOptions() {}
 
     /** Returns a copy that the program cannot change. */
     LockOptions copy() {
-        LockOptions copy = new LockOptions().ttl(ttl).value(value);
+        if (lease != null && !minHold.isZero()) {
+            throw new IllegalArgumentException("holdAtLeast needs a lock with a TTL of its own, and not a lease");
+        }
+        LockOptions copy = new LockOptions().ttl(ttl).value(value).holdAtLeast(minHold);
         copy.lease = lease;
         return copy;
     }
@@ -42,6 +46,20 @@ public final class LockOptions {
     public LockOptions lease(Lease newLease) {
         lease = Objects.requireNonNull(newLease, "lease");
         return this;
+    }
+
+    /**
+     * Keeps others from the lock for this time after it was granted, so that a short periodic job runs on only one machine. An earlier
+     * release returns at once, and leaves the lock to expire. If this process dies before the release, the lock expires after its
+     * {@link #ttl}. It does not go with a {@link #lease}.
+     */
+    public LockOptions holdAtLeast(Duration time) {
+        minHold = Objects.requireNonNull(time, "time");
+        return this;
+    }
+
+    Duration minHold() {
+        return minHold;
     }
 
     Duration ttl() {

@@ -139,7 +139,7 @@ final class LockRequest {
     private void complete(long token, String incarnation, long sent) {
         Lock lock = new Lock(transport, key, token, incarnation, options, sent);
         if (!result.complete(Optional.of(lock))) {
-            lock.release(); // no caller waits for it any more
+            lock.giveBack(Duration.ZERO); // no caller waits for it any more
         }
     }
 

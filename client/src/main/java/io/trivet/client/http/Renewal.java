@@ -49,13 +49,17 @@ public final class Renewal {
         }
         long sent = transport.nanoTime();
         transport.send(tenure.hedged(request.apply(tenure.timeout()))).whenComplete((response, failure) -> {
-            if (response != null && response.status() == 200) {
+            if (response == null) {
+                schedule(tenure.retryPause());
+            } else if (response.status() == 200) {
                 tenure.renewed(sent);
                 schedule(untilDue());
                 renewed.run();
-            } else if (response != null && LOST.contains(response.code())) {
-                tenure.end(Tenure.End.LOST);
             } else {
+                tenure.notRenewed(response);
+                if (LOST.contains(response.code())) {
+                    tenure.end(Tenure.End.LOST);
+                }
                 schedule(tenure.retryPause());
             }
         });

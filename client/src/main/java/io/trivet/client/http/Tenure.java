@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time for which the client may rely on one lease or lock. The TTL counts from when the last successful renewal was sent, by the
@@ -27,6 +28,7 @@ public final class Tenure {
     private final CompletableFuture<End> ended = new CompletableFuture<>();
     private final Supplier<CompletableFuture<Void>> lost;
     private volatile long renewedNanos;
+    private volatile @Nullable CallResult refusal;
     private volatile Future<?> expiry = CompletableFuture.completedFuture(null);
 
     /** How a tenure ends. */
@@ -95,6 +97,19 @@ public final class Tenure {
         if (sentNanos - renewedNanos > 0) {
             renewedNanos = sentNanos;
         }
+        refusal = null;
+    }
+
+    /** Notes a failed renewal. A node's response says more than a later lack of one. */
+    synchronized void notRenewed(CallResult response) {
+        if (refusal == null || response.informativeness() >= refusal.informativeness()) {
+            refusal = response;
+        }
+    }
+
+    /** Why the renewals since the last successful one have failed; null if none has. */
+    public @Nullable CallResult refusal() {
+        return refusal;
     }
 
     /**

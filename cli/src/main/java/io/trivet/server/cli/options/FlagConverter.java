@@ -64,6 +64,13 @@ public abstract class FlagConverter<T> implements ITypeConverter<T> {
         }
     }
 
+    /** An exit code. */
+    public static final class Code extends FlagConverter<Long> {
+        Code() {
+            super(ValueType.count(0, 255));
+        }
+    }
+
     /** A number of revisions. */
     public static final class Revisions extends FlagConverter<Long> {
         Revisions() {

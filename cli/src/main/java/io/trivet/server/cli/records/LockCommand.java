@@ -5,6 +5,7 @@ import io.trivet.client.LockLostException;
 import io.trivet.client.LockOptions;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.process.Program;
 import io.trivet.server.failure.ExitCode;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Acquires a lock, runs a command while holding it, and exits with the command's exit code.",
             "The lock is released once the command and all its child processes have exited.",
-            "Exits with 1 if another client still holds the lock. If the lock is lost, it terminates the "
+            "Exits with 1, or --conflict-exit-code, if another client still holds the lock. If the lock is lost, it terminates the "
                     + "command and its child processes, and exits with 11."
         },
         footer = {
@@ -61,7 +62,8 @@ final class LockCommand extends RecordCommand {
             names = "--wait",
             paramLabel = "TIME",
             converter = FlagConverter.Wait.class,
-            description = "how long to wait for the lock, such as 10s, or 0 not to wait; by default indefinitely")
+            description =
+                    "how long to wait for the lock, such as 10s, or 0 not to wait; by default indefinitely, but 0 with --hold-at-least")
     private @Nullable Duration wait;
 
     @Option(
@@ -79,6 +81,20 @@ final class LockCommand extends RecordCommand {
     private String value = System.getProperty("trivet.host", "localhost") + " pid "
             + ProcessHandle.current().pid();
 
+    @Option(
+            names = "--hold-at-least",
+            paramLabel = "TIME",
+            converter = FlagConverter.Time.class,
+            description = "if the command exits sooner, leave the lock to expire this long after it was acquired")
+    private Duration minHold = Duration.ZERO;
+
+    @Option(
+            names = "--conflict-exit-code",
+            paramLabel = "N",
+            converter = FlagConverter.Code.class,
+            description = "the exit code if another client holds the lock; by default 1. With 0, nothing is printed")
+    private long conflictExitCode = ExitCode.NEGATIVE.code();
+
     private int commandExitCode;
 
     LockCommand(Terminal terminal) {
@@ -88,23 +104,38 @@ final class LockCommand extends RecordCommand {
     @Override
     protected ExitCode run(TrivetClient client) throws Exception {
         requireLast(command);
-        Optional<Lock> lock =
-                wait == null ? Optional.of(client.lock(name, this::choose)) : client.tryLock(name, wait, this::choose);
+        // The first request does not wait. Its response shows that the token is valid, so a 401 during the wait is
+        // retried.
+        Optional<Lock> lock = client.tryLock(name, Duration.ZERO, this::choose).or(() -> await(client));
         if (lock.isEmpty()) {
-            warn(Text.line(name) + " is locked" + holder(client));
+            if (conflictExitCode != 0) { // cron mails all output
+                warn(Text.line(name) + " is locked" + holder(client));
+            }
             return ExitCode.NEGATIVE;
         }
         try {
             lock.get().runWhileHeld(this::runCommand);
             return ExitCode.OK;
         } catch (LockLostException e) {
-            warn("the lock " + Text.line(name) + " was lost before the command exited");
+            String why = lock.get()
+                    .renewalFailure()
+                    .map(failure -> "; its renewal failed: " + ClientFailure.sentence(failure))
+                    .orElse("");
+            warn("the lock " + Text.line(name) + " was lost before the command exited" + why);
             return ExitCode.LOCK_LOST;
         }
     }
 
+    /** With a minimum hold, the holder runs the job for all machines, so a waiter would only repeat it. */
+    private Optional<Lock> await(TrivetClient client) {
+        if (wait == null) {
+            return minHold.isZero() ? Optional.of(client.lock(name, this::choose)) : Optional.empty();
+        }
+        return wait.isZero() ? Optional.empty() : client.tryLock(name, wait, this::choose);
+    }
+
     private void choose(LockOptions options) {
-        options.ttl(ttl).value(value);
+        options.ttl(ttl).value(value).holdAtLeast(minHold);
     }
 
     private String holder(TrivetClient client) {
@@ -146,6 +177,10 @@ final class LockCommand extends RecordCommand {
 
     @Override
     protected int number(ExitCode code) {
-        return code == ExitCode.OK ? commandExitCode : super.number(code);
+        return switch (code) {
+            case OK -> commandExitCode;
+            case NEGATIVE -> (int) conflictExitCode;
+            default -> super.number(code);
+        };
     }
 }
