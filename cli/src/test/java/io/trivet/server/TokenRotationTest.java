@@ -94,6 +94,17 @@ class TokenRotationTest {
     }
 
     @Test
+    void when_aMirrorsTokenIsRotated_then_itFollowsOn() throws Exception {
+        root.put("team/mirror/a", "1");
+        try (Running mirror = run("mirror", "team/mirror/", folder + "/m", "--settle=0ms")) {
+            mirror.await(() -> Files.exists(folder.resolve("m/a")));
+            rotateBadly(mirror);
+            root.put("team/mirror/b", "2");
+            mirror.await(() -> Files.exists(folder.resolve("m/b")));
+        }
+    }
+
+    @Test
     void when_aHoldersTokenIsRotated_then_itKeepsItsLock_andReleasesIt() throws Exception {
         String job = "cd " + folder + "; touch busy; while [ -e busy ]; do sleep 0.02; done";
         try (Running lock = run("lock", "team/held", "--ttl=5s", "--", "sh", "-c", job)) {
