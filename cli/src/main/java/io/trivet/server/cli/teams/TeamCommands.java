@@ -1,7 +1,12 @@
 package io.trivet.server.cli.teams;
 
+import io.trivet.server.cli.options.CommandGroup;
 import io.trivet.server.cli.records.Terminal;
 import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** All commands of this package. */
 public final class TeamCommands {
@@ -9,6 +14,27 @@ public final class TeamCommands {
 
     /** Creates the commands, in the order in which they are added to the command line. */
     public static List<Object> of(Terminal terminal) {
-        return List.of();
+        return List.of(new Tokens(terminal));
+    }
+
+    /** A group whose subcommands need the terminal, so that picocli cannot create them from their classes. */
+    private abstract static class Group extends CommandGroup {
+        private final List<AdminCommand> subcommands;
+
+        Group(AdminCommand... subcommands) {
+            this.subcommands = List.of(subcommands);
+        }
+
+        @Spec
+        final void addSubcommands(CommandSpec group) {
+            subcommands.forEach(command -> group.addSubcommand(null, new CommandLine(command)));
+        }
+    }
+
+    @Command(name = "token", description = "Creates, lists and revokes tokens. Needs a token with admin.")
+    private static final class Tokens extends Group {
+        Tokens(Terminal terminal) {
+            super(new TokenCreateCommand(terminal), new TokenListCommand(terminal), new TokenRevokeCommand(terminal));
+        }
     }
 }
