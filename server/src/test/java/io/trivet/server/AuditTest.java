@@ -252,6 +252,30 @@ class AuditTest {
     }
 
     @Test
+    void when_aTokenIsCreatedOrChanged_then_theLineSaysWhatItWasGranted() throws Exception {
+        Path file = folder.resolve("grants.log");
+        String[] root = {"Authorization", "Bearer " + SECRET};
+        try (TestNode guarded = TestNode.ready(
+                folder.resolve("grants"), "audit.file=" + file, "audit.required=true", "auth.root_token=" + SECRET)) {
+            String grant = """
+                    {"name":"shop","ttl":"90d","allow":[{"access":"write","prefix":"shop/"},{"access":"backup"}]}""";
+            String id = JSON.readTree(
+                            guarded.send("POST", "/v1/auth/tokens", grant, root).body())
+                    .path("id")
+                    .asText();
+            String allow = "\"allow\":[{\"access\":\"read\",\"key_base64\":\"/wo=\"}]";
+            guarded.send("PUT", "/v1/auth/tokens/" + id, "{" + allow + "}", root);
+            guarded.send("POST", "/v1/auth/tokens", grant);
+
+            List<JsonNode> lines = lines(file);
+            assertEquals(JSON.readTree(grant), lines.get(0).get("grant"));
+            assertEquals("/v1/auth/tokens/" + id, lines.get(0).path("location").asText());
+            assertEquals(JSON.readTree("{\"name\":\"shop\"," + allow + "}"), lines.get(1).get("grant"));
+            assertFalse(lines.get(2).has("grant"), "a stranger must not choose what the log holds");
+        }
+    }
+
+    @Test
     void when_backupIsTaken_then_itHasLine() throws Exception {
         int before = lines().size();
         assertEquals(200, node.status("GET", "/v1/snapshot", null));

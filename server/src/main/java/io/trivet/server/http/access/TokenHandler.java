@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.trivet.server.auth.Authenticator;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.auth.Secrets;
+import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
 import io.trivet.server.http.message.Json;
@@ -18,8 +19,10 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,6 +54,7 @@ public final class TokenHandler {
     public CompletableFuture<Response> create(Request request) {
         requireOn();
         TokenJson wanted = TokenJson.parse(request);
+        request.setSubjects(() -> List.of(AuditSubject.ofGrant(wanted.name(), wanted.allow(), wanted.ttl())));
         String id = Secrets.newId();
         String secret = Secrets.create(id);
         Command create = new Command.CreateToken(
@@ -68,8 +72,15 @@ public final class TokenHandler {
         if (isUser(id)) {
             throw ErrorResponses.isUser("its roles say what it allows; etcdctl user grant-role gives it others");
         }
-        return write(request, new Command.ChangeToken(id, TokenJson.parseAllowed(request)))
-                .thenCompose(done -> get(request));
+        List<Permission> allow = TokenJson.parseAllowed(request);
+        // The name is read last, as a follower may know a new token only after the change.
+        request.setSubjects(() -> List.of(AuditSubject.ofGrant(name(id), allow, "")));
+        return write(request, new Command.ChangeToken(id, allow)).thenCompose(done -> get(request));
+    }
+
+    private String name(String id) {
+        Token token = tokens.known().tokens().get(id);
+        return token == null ? "" : token.name();
     }
 
     public CompletableFuture<Response> delete(Request request) {

@@ -1,9 +1,11 @@
 package io.trivet.server.http.message;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
+import io.trivet.statemachine.command.Permission;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.Methods;
@@ -13,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request is about: a key, a range or a member, never a value. The audit log has one line for each subject.
+ * What a request is about: a key, a range, a member or a grant, never a value. The audit log has one line for each subject.
  *
  * @param fields the fields of that line, named as everywhere in the API
  * @param isRead whether this part of the request changes nothing
@@ -37,6 +39,30 @@ public record AuditSubject(ObjectNode fields, boolean isRead) {
     /** @param kind {@code user} or {@code role} */
     public static AuditSubject ofAccount(String kind, String name) {
         return new AuditSubject(Json.object().put(kind, name), false);
+    }
+
+    /**
+     * What a token is granted. The limit of the request's body bounds it.
+     *
+     * @param name empty if the token has none
+     * @param ttl empty if the request sets none
+     */
+    public static AuditSubject ofGrant(String name, List<Permission> allow, String ttl) {
+        ObjectNode fields = Json.object();
+        ObjectNode grant = fields.putObject("grant").put("name", name);
+        if (!ttl.isEmpty()) {
+            grant.put("ttl", ttl);
+        }
+        ArrayNode entries = grant.putArray("allow");
+        allow.forEach(permission -> entries.add(fields(permission)));
+        return new AuditSubject(fields, false);
+    }
+
+    /** A permission as an entry of {@code allow}. */
+    static ObjectNode fields(Permission permission) {
+        ObjectNode fields = Json.object().put("access", permission.access().word());
+        KeyRange keys = permission.keys();
+        return keys == null ? fields : with(fields, keys);
     }
 
     public static AuditSubject ofKey(byte[] key) {

@@ -119,10 +119,6 @@ public record TokenJson(String name, List<Permission> allow, long ttlMillis, Str
     }
 
     private static Pieces of(Permission permission) {
-        ObjectNode json = Json.object().put("access", permission.access().word());
-        if (permission.keys() != null) {
-            json.setAll(AuditSubject.ofRange(permission.keys()).fields());
-        }
-        return Pieces.of(json);
+        return Pieces.of(AuditSubject.fields(permission));
     }
 }
