@@ -291,7 +291,8 @@ final class AdminJson {
                         ? new StoreUsage.Files(
                                 files.path("bytes").asLong(),
                                 files.path("max_bytes").asLong())
-                        : null);
+                        : null,
+                all(json.path("quotas"), AdminJson::quota));
     }
 
     private static StoreUsage.Prefix prefixUsage(JsonNode json) {

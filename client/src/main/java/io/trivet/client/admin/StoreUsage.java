@@ -6,8 +6,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What fills the store at one revision, among the keys that the token may read. Lists are sorted by size, including history, with the
- * largest first.
+ * What fills the store at one revision, among the keys that the token may read. Prefixes and records are sorted by size, including
+ * history, with the largest first.
  *
  * <pre>{@code
  * for (StoreUsage.Prefix tenant : client.usage("tenants/").all().prefixes()) {
@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param revisionsLeft the number of revisions until retention compacts that far
  * @param minAge the minimum time for which retention keeps history
  * @param files the size on disk; null unless the token may read all keys
+ * @param quotas the quotas that overlap the requested prefix, if the token may read all their keys; sorted by prefix
  */
 public record StoreUsage(
         long revision,
@@ -29,12 +30,26 @@ public record StoreUsage(
         long historyRevision,
         long revisionsLeft,
         Duration minAge,
-        @Nullable Files files) {
+        @Nullable Files files,
+        List<Quota> quotas) {
     /** Creates the record, with copies of the collections. */
     public StoreUsage {
         Objects.requireNonNull(all, "all");
         records = List.copyOf(records);
         Objects.requireNonNull(minAge, "minAge");
+        quotas = List.copyOf(quotas);
+    }
+
+    /** Creates the record without quotas. */
+    public StoreUsage(
+            long revision,
+            Prefix all,
+            List<Key> records,
+            long historyRevision,
+            long revisionsLeft,
+            Duration minAge,
+            @Nullable Files files) {
+        this(revision, all, records, historyRevision, revisionsLeft, minAge, files, List.of());
     }
 
     /**
