@@ -148,6 +148,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its data"
           runbook: docs/troubleshooting.md#space-is-short
+      - alert: TrivetQuotaNearlyFull
+        expr: max(trivet_quota_fullest_ratio) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A prefix uses over 90% of its quota; trivet quota list shows which"
+          runbook: docs/troubleshooting.md#a-quota-is-nearly-full
       - alert: TrivetStoreStopsWrites
         expr: trivet_store_writes_stopped == 1
         for: 1m

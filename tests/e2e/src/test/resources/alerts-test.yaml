@@ -424,3 +424,21 @@ tests:
               summary: a found damage (store), and repaired it 2d 23h 50m 0s ago
               runbook: docs/troubleshooting.md#a-node-has-repaired-itself
       - {eval_time: 21m, alertname: TrivetNodeRepaired, exp_alerts: []}
+
+  - name: a quota that is nearly full for ten minutes, as two nodes see it
+    interval: 1m
+    input_series:
+      - series: trivet_quota_fullest_ratio{instance="a"}
+        values: 0.95x9 0.9x5
+      - series: trivet_quota_fullest_ratio{instance="b"}
+        values: 0.95x9 0.9x5
+    alert_rule_test:
+      - {eval_time: 4m, alertname: TrivetQuotaNearlyFull, exp_alerts: []}
+      - eval_time: 6m
+        alertname: TrivetQuotaNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A prefix uses over 90% of its quota; trivet quota list shows which
+              runbook: docs/troubleshooting.md#a-quota-is-nearly-full
+      - {eval_time: 11m, alertname: TrivetQuotaNearlyFull, exp_alerts: []}

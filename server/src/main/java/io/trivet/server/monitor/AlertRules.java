@@ -194,6 +194,14 @@ final class AlertRules {
                     ZERO,
                     SPACE,
                     "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its data"),
+            // Every token sees the alerts, so this one names no prefix.
+            new AlertRule(
+                    "TrivetQuotaNearlyFull",
+                    WARNING,
+                    MetricExpressions.FULLEST_QUOTA.above(0.9),
+                    ofMinutes(5),
+                    "A quota is nearly full",
+                    "A prefix uses over 90% of its quota; trivet quota list shows which"),
             new AlertRule(
                     "TrivetStoreStopsWrites",
                     WARNING,

@@ -77,6 +77,18 @@ final class MetricExpressions {
                     (now, history) -> archiveAge(now, false))
             .needing(ArchiveStatus.COMPLETE);
 
+    private static final Measure QUOTA_RATIO = Measure.gauge("trivet.quota.fullest.ratio");
+
+    /** All members have the same quotas, so there is one sample. A member that has not reported the gauge is left out. */
+    static final MetricExpression FULLEST_QUOTA = MetricExpression.ofCluster(
+                    "max(" + QUOTA_RATIO.promql() + ")",
+                    (now, history) -> now.metrics().values().stream()
+                            .mapToDouble(member -> QUOTA_RATIO.of(member, now.nanoTime()))
+                            .filter(Double::isFinite)
+                            .max()
+                            .orElse(Double.NaN))
+            .needing(QUOTA_RATIO);
+
     private static final String CERTIFICATE = "trivet.tls.certificate.expiry.timestamp.seconds";
 
     /** The certificates' expiry times, by listener. */

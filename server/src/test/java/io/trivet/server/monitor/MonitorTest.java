@@ -51,6 +51,7 @@ class MonitorTest {
     private static final String BACKUP = "trivet.backup.last.timestamp.seconds";
     private static final String COMPLETE = "trivet.archive.complete.timestamp.seconds";
     private static final String FIRST_REPORT = "trivet.archive.first.report.timestamp.seconds";
+    private static final String QUOTA = "trivet.quota.fullest.ratio";
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private Instant epoch = Instant.parse("2026-01-02T00:00:00Z");
@@ -367,6 +368,24 @@ class MonitorTest {
     }
 
     @Test
+    void when_aQuotaIsFull_andWritesGet507_then_thereIsOneAlert_althoughAMemberLacksTheGauge() {
+        a.gauge(QUOTA, 1);
+        b.gauge(QUOTA, 1);
+        for (int round = 0; round < 32; round++) {
+            a.answer(2, "PUT", "/v1/kv/{key}", 507, ofMillis(1));
+            scheduler.advance(FigureHistory.INTERVAL);
+        }
+        assertEquals(
+                List.of("TrivetQuotaNearlyFull"),
+                alerts().stream().filter(Alert::isFiring).map(Alert::name).toList());
+
+        a.gauge(QUOTA, 0.9);
+        b.gauge(QUOTA, 0.9);
+        scheduler.advance(FigureHistory.INTERVAL);
+        assertEquals(Set.of(), firing());
+    }
+
+    @Test
     void when_onlyThisNodeDoesNotReachTheLeader_then_theClusterHasOne() {
         leader = "b";
         b.isDown = true;
@@ -408,6 +427,7 @@ class MonitorTest {
         b.gauge("trivet.audit.failing", 1);
         b.gauge("trivet.disk.free.bytes", 1 << 30);
         b.gauge("trivet.store.writes.stopped", 1);
+        b.gauge(QUOTA, 1);
         b.metrics.counter("trivet.snapshot.failures", "").increment();
         b.metrics.counter("trivet.heap.full", "").increment();
         b.metrics.counter("trivet.audit.lines", "", "result", "dropped").increment();
