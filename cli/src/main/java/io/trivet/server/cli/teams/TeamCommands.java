@@ -14,7 +14,7 @@ public final class TeamCommands {
 
     /** Creates the commands, in the order in which they are added to the command line. */
     public static List<Object> of(Terminal terminal) {
-        return List.of(new Tokens(terminal));
+        return List.of(new TokenGroup(terminal), new QuotaGroup(terminal));
     }
 
     /** A group whose subcommands need the terminal, so that picocli cannot create them from their classes. */
@@ -32,9 +32,16 @@ public final class TeamCommands {
     }
 
     @Command(name = "token", description = "Creates, lists and revokes tokens. Needs a token with admin.")
-    private static final class Tokens extends Group {
-        Tokens(Terminal terminal) {
+    private static final class TokenGroup extends Group {
+        TokenGroup(Terminal terminal) {
             super(new TokenCreateCommand(terminal), new TokenListCommand(terminal), new TokenRevokeCommand(terminal));
+        }
+    }
+
+    @Command(name = "quota", description = "Sets, lists and removes the limits on the records under a prefix.")
+    private static final class QuotaGroup extends Group {
+        QuotaGroup(Terminal terminal) {
+            super(new QuotaSetCommand(terminal), new QuotaListCommand(terminal), new QuotaRemoveCommand(terminal));
         }
     }
 }

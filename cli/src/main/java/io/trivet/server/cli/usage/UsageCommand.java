@@ -9,10 +9,12 @@ import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.cli.options.ProgressLine;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.cli.teams.Quotas;
 import io.trivet.server.failure.ExitCode;
 import io.trivet.server.http.v1.UsageHandler;
 import io.trivet.server.service.usage.UsageReport;
 import io.trivet.statemachine.HeldView;
+import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
@@ -30,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "usage",
         description = {
-            "Shows what fills the store: the largest prefixes and records, and their history.",
+            "Shows what fills the store: the largest prefixes and records, their history, and the quotas.",
             "Sizes are those of keys and values, not of files."
         })
 public final class UsageCommand extends RecordCommand {
@@ -106,6 +108,7 @@ public final class UsageCommand extends RecordCommand {
             return new UsageReport(
                     Objects.requireNonNull(
                             view.usage(new UsageScan(query, Runtime.getRuntime().maxMemory() / 10), () -> {})),
+                    UsageReport.quotas(query, opened.store().view(StoreView::quotas)),
                     null,
                     null);
         }
@@ -123,6 +126,7 @@ public final class UsageCommand extends RecordCommand {
         StoreUsage.Files files = usage.files();
         return new UsageReport(
                 new Usage(usage.revision(), usage.historyRevision(), tree(usage.all()), records),
+                usage.quotas().stream().map(Quotas::of).toList(),
                 new UsageReport.Retention(usage.revisionsLeft(), usage.minAge()),
                 files == null ? null : new UsageReport.Files(files.bytes(), files.maxBytes()));
     }

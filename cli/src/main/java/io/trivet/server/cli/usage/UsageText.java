@@ -1,6 +1,7 @@
 package io.trivet.server.cli.usage;
 
 import io.trivet.client.Keys;
+import io.trivet.server.cli.teams.Quotas;
 import io.trivet.server.http.etcd.rpc.CompactedRevision;
 import io.trivet.server.service.usage.UsageReport;
 import io.trivet.server.text.Durations;
@@ -23,6 +24,9 @@ final class UsageText {
     static String of(UsageReport report) {
         UsageText text = new UsageText();
         text.tables(report.usage());
+        if (!report.quotas().isEmpty()) {
+            text.lines.add(Quotas.table(report.quotas()) + "\n");
+        }
         text.notes(report);
         return String.join("\n", text.lines);
     }

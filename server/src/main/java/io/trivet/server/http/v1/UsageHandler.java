@@ -10,13 +10,14 @@ import io.trivet.server.http.message.Response;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.usage.UsageReport;
 import io.trivet.server.service.usage.UsageService;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/usage}: the largest prefixes and records among the keys that the token may read. */
+/** {@code GET /v1/usage}: the largest prefixes and records, and the quotas, among the keys that the token may read. */
 public final class UsageHandler {
     public static final String PATH = "/v1/usage";
 
@@ -53,6 +54,8 @@ public final class UsageHandler {
             RecordJson.put(record, "key", key.key());
             put(record, key.size());
         }
+        ArrayNode quotas = json.putArray("quotas");
+        report.quotas().forEach(quota -> quotas.add(json(quota)));
         json.put("history_revision", usage.historyRevision());
         UsageReport.Retention retention = report.retention();
         if (retention != null) {
@@ -65,6 +68,19 @@ public final class UsageHandler {
             json.putObject("files").put("bytes", files.bytes()).put("max_bytes", files.maxBytes());
         }
         return json;
+    }
+
+    /** A quota, without the limits that it lacks. */
+    public static ObjectNode json(Quota quota) {
+        ObjectNode json = Json.object();
+        RecordJson.put(json, "prefix", quota.prefix());
+        if (quota.maxBytes() != Quota.UNLIMITED) {
+            json.put("max_bytes", quota.maxBytes());
+        }
+        if (quota.maxKeys() != Quota.UNLIMITED) {
+            json.put("max_keys", quota.maxKeys());
+        }
+        return json.put("bytes", quota.bytes()).put("keys", quota.keys());
     }
 
     private static void put(ObjectNode json, Usage.Prefix prefix) {

@@ -11,10 +11,13 @@ import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.WaitingClient;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.StoreView;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import io.trivet.statemachine.usage.UsageScan;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -72,7 +75,7 @@ public final class UsageService implements AutoCloseable {
         Deadline deadline = options.deadline(scheduler).latest();
         Supplier<Scanned> scan = () -> {
             Duration staleness = access.staleness();
-            return new Scanned(access.fromStore(() -> report(query, deadline, client)), staleness);
+            return new Scanned(access.fromStore(() -> read(query, deadline, client)), staleness);
         };
         return access.whenFresh(options, thread, Runnable::run, () -> {
                     access.requireNoMigration(options.consistency());
@@ -81,12 +84,12 @@ public final class UsageService implements AutoCloseable {
                 .thenCompose(lane -> access.counted(deadline.bound(lane.run(scan), UsageService::late)));
     }
 
-    private UsageReport report(UsageQuery query, Deadline deadline, WaitingClient client) {
-        Usage usage = read(query, deadline, client);
+    private UsageReport report(UsageQuery query, Usage usage, List<Quota> quotas) {
         NodeConfig.Retention policy = config.retention();
         long left = usage.historyRevision() == 0 ? 0 : usage.historyRevision() + policy.revisions() - usage.revision();
         return new UsageReport(
                 usage,
+                UsageReport.quotas(query, quotas),
                 new UsageReport.Retention(Math.max(0, left), policy.minAge()),
                 query.readsAll()
                         ? new UsageReport.Files(
@@ -94,18 +97,19 @@ public final class UsageService implements AutoCloseable {
                         : null);
     }
 
-    private Usage read(UsageQuery query, Deadline deadline, WaitingClient client) {
+    private UsageReport read(UsageQuery query, Deadline deadline, WaitingClient client) {
         requireWanted(deadline, client); // the store may have been closed while it waited
         Pool sorts = access.memory().sorts();
         long bytes = Math.max(sorts.limit() / 8, (sorts.limit() - sorts.used()) / 2);
         Pool.Reservation memory = sorts.new Account().take(bytes);
         try (HeldView view = store.hold()) {
             Usage usage = view.usage(new UsageScan(query, bytes), () -> requireWanted(deadline, client));
-            if (usage == null) {
+            List<Quota> quotas = view.read(StoreView::quotas);
+            if (usage == null || quotas == null) {
                 throw FailureException.unavailable(
                         Cause.TOO_STALE, "this node has replaced its store with the leader's snapshot meanwhile");
             }
-            return usage;
+            return report(query, usage, quotas);
         } finally {
             memory.close();
         }
