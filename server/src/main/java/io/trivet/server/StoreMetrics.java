@@ -31,6 +31,7 @@ final class StoreMetrics {
         metrics.gauge(
                 "trivet.store.compacted.revision", "The oldest revision to be read", store, Store::compactedRevision);
         metrics.gauge("trivet.store.keys", "Keys that have a record", store, Store::keys);
+        new QuotaMetrics(store).register(metrics);
         figure("trivet.store.memory.tables.bytes", "Changes in memory", StoreFigures::memoryTableBytes);
         figure("trivet.store.block.cache.bytes", "Blocks of table files in memory", StoreFigures::blockCacheBytes);
         cache(

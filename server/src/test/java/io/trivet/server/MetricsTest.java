@@ -50,7 +50,9 @@ class MetricsTest {
         List<String> settings = new ArrayList<>(TestTls.write(authority, folder, "raft"));
         settings.addAll(
                 List.of("raft.tls.ca=" + ca, "limits.max_value=1KiB", "audit.file=" + folder.resolve("audit.log")));
-        node = TestNode.ready(folder, settings.toArray(String[]::new));
+        settings.add("auth.open_metrics=false"); // for the series of quotas
+        node = TestNode.settled(folder, settings.toArray(String[]::new));
+        assertEquals(200, node.status("PUT", "/v1/quotas?prefix=q/", "{\"max_bytes\":1,\"max_keys\":1}"));
         // The log begins with an entry of Raft's own; the next ones, which tell who is a member and the cluster's
         // level, may be on their way.
         Poll.until(() -> samples().get("trivet_raft_applied_index") >= 3);

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
@@ -69,6 +70,17 @@ public final class Metrics implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
+    private volatile PrefixMeters prefixMeters = (scrape, isReadable) -> {};
+
+    /** The meters whose labels have prefixes of keys. They are created for each scrape, as its client may not see all. */
+    public interface PrefixMeters {
+        /** @param isReadable whether the client may read all keys with a prefix */
+        void addTo(Metrics scrape, Predicate<byte[]> isReadable);
+    }
+
+    public void setPrefixMeters(PrefixMeters meters) {
+        prefixMeters = meters;
+    }
 
     /** Adds metrics of the process and the JVM. */
     public void addProcess(String version) {
@@ -244,7 +256,15 @@ public final class Metrics implements AutoCloseable {
         return lower;
     }
 
-    /** All metrics in the text format of Prometheus, version 0.0.4. Takes some milliseconds. */
+    /** Like {@link #scrape()}, followed by the {@link PrefixMeters} of the readable prefixes. */
+    public String scrape(Predicate<byte[]> isReadable) {
+        try (Metrics ofPrefixes = new Metrics()) {
+            prefixMeters.addTo(ofPrefixes, isReadable);
+            return scrape() + ofPrefixes.scrape();
+        }
+    }
+
+    /** The metrics that name no keys, in the text format of Prometheus, version 0.0.4. Takes some milliseconds. */
     public String scrape() {
         return registry.scrape();
     }

@@ -1,9 +1,11 @@
 package io.trivet.server.http;
 
+import io.trivet.server.auth.Authorization;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.statemachine.command.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,15 +24,17 @@ final class MetricsHandler {
         this.executor = executor;
     }
 
-    CompletableFuture<Response> scrape(Request ignored) {
+    CompletableFuture<Response> scrape(Request request) {
+        Authorization client = request.authorization(); // without permissions where the metrics are open
         try {
-            return CompletableFuture.supplyAsync(this::buildResponse, executor);
+            return CompletableFuture.supplyAsync(() -> buildResponse(client), executor);
         } catch (RejectedExecutionException e) {
             throw ErrorResponses.overloaded("too many scrapes are under way");
         }
     }
 
-    private Response buildResponse() {
-        return new Response(200, Map.of(), MEDIA_TYPE, metrics.scrape().getBytes(StandardCharsets.UTF_8));
+    private Response buildResponse(Authorization client) {
+        String text = metrics.scrape(prefix -> client.mayStillRead(KeyRange.ofPrefix(prefix)));
+        return new Response(200, Map.of(), MEDIA_TYPE, text.getBytes(StandardCharsets.UTF_8));
     }
 }
