@@ -39,7 +39,7 @@ function entry(alerts) {
       element('p', null, summary, ' ', element('span', { class: 'hint' }, `· since ${moment(since, true)}`)))),
     element('p', { class: 'buttons' },
       element('a', { href: link('help', { section }), 'aria-label': `What to do: ${title}` }, 'What to do'),
-      section === 'space-is-short' && element('a', { href: '#usage' }, 'What fills the store'),
+      /^(space|a-quota)-/.test(section) && element('a', { href: '#usage' }, 'What fills the store'),
       mood !== 'bad' && alerts.some(alert => alert.firing) && button(label, toggle, { 'aria-label': `${label}: ${title}` })))
 }
 

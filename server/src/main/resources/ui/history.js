@@ -1,63 +1,71 @@
-// What became of a key, as far back as the store remembers.
+// Who changed a key and when, as far back as the store retains it.
 
-import { request } from './api.js'
-import { encode } from './bytes.js'
-import { button, element, number, time } from './dom.js'
-import { failure, loading } from './notice.js'
+import { get } from './api.js'
+import { encode, fromText } from './bytes.js'
+import { button, element, moment, nameOf, number, time } from './dom.js'
+import { failure, hint, loading } from './notice.js'
 import { linkToKey } from './route.js'
-import { lines } from './watch.js'
 
-const MOST = 100
-const WORDS = { put: 'written', delete: 'deleted', expire: 'ended by itself' }
+/** @typedef {{revision: number, type: keyof typeof WORDS, time?: string, author?: string, version?: number}} Change */
+/** @typedef {{items: Change[], cursor?: string, compacted_revision: number, compacted_time?: string}} Page */
 
-/** A section that reads the history once it is opened. */
+const WORDS = { put: 'written', delete: 'deleted', expire: 'expired', before: 'as it was before' }
+
+/** @param {number} revision */
+const name = revision => `Revision ${number(revision)}`
+
+/**
+ * A section that reads the history once it is opened.
+ * @param {string} key
+ * @param {{from: string, to?: string}} [compared]
+ */
 export function historyOf(key, compared) {
   const content = element('div')
   const details = element('details', {
     class: 'history',
     open: Boolean(compared),
-    ontoggle: async () => {
+    ontoggle: () => {
       if (!details.open) return
       content.replaceChildren(loading())
-      content.replaceChildren(await changes(key).then(show, failure))
+      load(`key=${encode(key)}&keys_only=true`, [])
     },
   }, element('summary', null, 'History'), content)
 
-  const show = all => all.length === 0
-    ? element('p', { class: 'hint' }, 'Nothing has changed lately. Changes can be seen here for some minutes, and as long as they are among the newest 100,000.')
-    : list(all)
+  /** @type {(query: string, newer: Change[]) => Promise<void>} */
+  const load = async (query, newer) => content.replaceChildren(await get(`v1/history?${query}&limit=100`)
+    .then(page => show([...newer, ...page.items], page), failure))
 
+  /** @type {(all: Change[], page: Page) => Element} */
+  function show(all, { cursor, compacted_revision: end, compacted_time: ended }) {
+    const oldest = all.at(-1)
+    if (oldest && !cursor && oldest.version !== 1) all.push({ revision: oldest.revision - 1, type: 'before' })
+    const earlier = () => load(`cursor=${encode(cursor ?? '')}`, all).then(() => content.querySelectorAll('li')[all.length]?.querySelector('a')?.focus())
+    return element('div', null, oldest ? list(all) : hint('No change is retained.'),
+      cursor ? button('Earlier changes', earlier)
+        : end > 0 && hint(`Changes up to revision ${number(end)}`, ended && ` (${moment(ended, true)})`, ' are compacted.'))
+  }
+
+  /** @param {Change[]} all */
   function list(all) {
-    const oldest = all.at(-1) // the value before it is readable too
-    if (oldest.version !== 1) all.push({ revision: oldest.revision - 1, type: 'put' })
-    const name = revision => `Revision ${number(revision)}`
+    /** @type {(label: string, parameters: object) => Element} */
     const to = (label, parameters) => element('a', { href: linkToKey(key, parameters) }, label)
+    /** @type {(label: string, chosen?: string, more?: Element) => HTMLSelectElement} */
     const choice = (label, chosen, more) => element('select', { 'aria-label': label }, more,
-      all.map(({ revision }) => new Option(name(revision), revision, false, revision === Number(chosen))))
+      all.map(({ revision }) => new Option(name(revision), `${revision}`, false, revision === Number(chosen))))
     const older = choice('From', compared?.from)
     const newer = choice('To', compared?.to, new Option('Now', ''))
-    return element('div', null,
+    return [
       element('div', { class: 'buttons' }, older, '→', newer,
         button('Compare', () => location.assign(linkToKey(key, { from: older.value, to: newer.value || null })))),
-      element('ol', { reversed: true }, all.map(({ type, revision, modified, version }, i) => element('li', null,
-        element('span', null, type === 'put' ? to(name(revision), { at: revision }) : name(revision),
-          ` ${revision < oldest.revision ? 'as it was before' : WORDS[type]} `, time(modified)),
-        (version > 1 || type !== 'put') && to('What changed', { from: revision - 1, to: revision }),
-        type === 'put' && i > 0 && to('Compare with now', { from: revision })))))
+      element('ol', { reversed: true }, all.map(({ type, revision, time: when, author, version }, i) => {
+        const hasValue = type === 'put' || type === 'before'
+        return element('li', null,
+          element('span', null, hasValue ? to(name(revision), { at: revision }) : name(revision),
+            ` ${WORDS[type]} `, time(when), author && [' by ', nameOf(fromText(author))]),
+          type !== 'before' && version !== 1 && to('What changed', { from: revision - 1, to: revision }),
+          hasValue && i > 0 && to('Compare with now', { from: revision }))
+      })),
+    ]
   }
   return details
-}
-
-/** The newest changes, the last one first. */
-async function changes(key) {
-  const answer = await request('GET', `v1/watch?key=${encode(key)}&from=oldest&until=now&keys_only=true`, {
-    headers: { Accept: 'application/x-ndjson' },
-  })
-  let found = []
-  for await (const message of lines(answer)) {
-    if (message.problem) break
-    for (const change of message.changes) found.push({ ...change, revision: message.revision })
-    if (found.length > 2 * MOST) found = found.slice(-MOST)
-  }
-  return found.slice(-MOST).reverse()
 }

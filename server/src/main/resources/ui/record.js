@@ -105,7 +105,7 @@ export function recordPane() {
   async function erase() {
     const seen = record // it may change while the user is asked
     const isTimed = seen.ttl || seen.lease
-    const text = isTimed ? 'If it is a lock, this releases it, and the next who waits has it.' : 'What it was can be seen for some minutes still.'
+    const text = isTimed ? 'If it is a lock, this releases it, and the next who waits has it.' : 'Its history stays until it is compacted.'
     if (!await ask('Delete this key?', text, 'Delete')) return
     try {
       const { conflict } = await remove(seen.key, seen.revision)

@@ -8,8 +8,9 @@ import { link, linkToKey } from './route.js'
 
 /** @typedef {{keys: number, bytes: number, history_bytes: number}} Size */
 /** @typedef {Size & {prefixes: Prefix[], rest?: Size}} Prefix */
+/** @typedef {{keys: number, bytes: number, max_keys?: number, max_bytes?: number}} Quota */
 /**
- * @typedef {Prefix & {revision: number, records: Size[], retention: {revisions_left: number, min_age: string},
+ * @typedef {Prefix & {revision: number, records: Size[], quotas: Quota[], retention: {revisions_left: number, min_age: string},
  *   files?: {bytes: number, max_bytes: number}}} Usage
  */
 
@@ -59,6 +60,7 @@ function report(usage) {
       `once it is ${duration(retention.min_age)} old. It goes sooner if space is short, or with lower retention settings.`),
     files && hint(`These are the sizes of keys and values. The store’s files take ${size(files.bytes)} of ${size(files.max_bytes)} on this node.`),
     token.get() && hint('Only the keys that your token may read are counted.'),
+    usage.quotas.length > 0 && [element('h2', null, 'Quotas'), element('ul', null, usage.quotas.map(quota))],
     usage.prefixes.length > 0 && [element('h2', null, 'Largest prefixes'), tree(usage, whole)],
     usage.records.length > 0 && [element('h2', null, 'Largest records'), element('ul', null, usage.records.map(record => {
       const key = fromJson(record, 'key')
@@ -81,17 +83,25 @@ function tree(parent, whole) {
     parent.rest && element('li', null, bar(parent.rest, whole, 'the rest')))
 }
 
-/**
- * @param {Size} one
- * @param {number} whole
- * @param {Node | string} name
- * @param {string} [href]
- */
-const bar = (one, whole, name, href) => element(href ? 'a' : 'div', { href, class: 'bar' },
+/** @param {Quota} one */
+function quota(one) {
+  const { bytes, keys, max_bytes: maxBytes = Infinity, max_keys: maxKeys = Infinity } = one
+  const prefix = fromJson(one, 'prefix')
+  const share = maxBytes && maxKeys ? Math.max(bytes / maxBytes, keys / maxKeys) : 1
+  const limits = [maxBytes < Infinity && `${size(bytes)} of ${size(maxBytes)}`, maxKeys < Infinity && `${number(keys)} of ${number(maxKeys)} keys`]
+  return element('li', null, row(prefix ? nameOf(prefix) : 'All keys', link('usage', { prefix }), share > 0.9 ? [share, 0] : [0, share],
+    `${number(Math.floor(100 * share))}%`, limits.filter(Boolean).join(' · ')))
+}
+
+/** @type {(one: Size, whole: number, name: Node | string, href?: string) => Element} */
+const bar = (one, whole, name, href) => row(name, href, [total(one) / whole, one.bytes / whole], size(total(one)),
+  [one.keys ? `${number(one.keys)} ${one.keys === 1 ? 'key' : 'keys'}` : 'deleted', one.history_bytes > 0 && ` · ${size(one.history_bytes)} history`])
+
+/** @type {(name: Node | string, href: string | undefined, widths: number[], figure: string, details: unknown) => Element} */
+const row = (name, href, [amber, green], figure, details) => element(href ? 'a' : 'div', { href, class: 'bar' },
   element('span', null, name),
   element('svg', { viewBox: '0 0 1 1', preserveAspectRatio: 'none', 'aria-hidden': 'true' },
-    element('path', { d: `M0 0H${total(one) / whole}V1H0`, class: 'past' }),
-    element('path', { d: `M0 0H${one.bytes / whole}V1H0` })),
-  element('strong', null, size(total(one))),
-  element('span', { class: 'hint' }, one.keys ? `${number(one.keys)} ${one.keys === 1 ? 'key' : 'keys'}` : 'deleted',
-    one.history_bytes > 0 && ` · ${size(one.history_bytes)} history`))
+    element('path', { d: `M0 0H${amber}V1H0`, class: 'past' }),
+    element('path', { d: `M0 0H${green}V1H0` })),
+  element('strong', null, figure),
+  element('span', { class: 'hint' }, details))

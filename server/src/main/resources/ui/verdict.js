@@ -46,5 +46,6 @@ export function verdictOf({ node, leader, members, alerts }) {
     return { ...troubled(`It has a leader, but requests may fail. It ${reserve}.`), title: 'The cluster needs attention' }
   }
   const text = `Reads and writes are possible, ${spare ? 'and' : 'but'} ${reserve}.`
-  return members.every(answers) && !alerts.some(isUrgent) ? { mood: 'good', title: 'The cluster works', text } : troubled(text)
+  const isTroubled = alerts.some(alert => isUrgent(alert) && alert.name !== 'TrivetQuotaNearlyFull') // a quota is one team's trouble
+  return members.every(answers) && !isTroubled ? { mood: 'good', title: 'The cluster works', text } : troubled(text)
 }

@@ -8,7 +8,7 @@ const LONGEST_PAUSE_MILLIS = 8_000
 const DENIED_PAUSE_MILLIS = 30_000 // or the page itself would raise the alert about denied clients
 
 /** The objects of an answer with one in each line. `alive` is called whenever something comes. */
-export async function* lines(answer, alive = () => {}) {
+async function* lines(answer, alive) {
   const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader()
   let parts = []
   for (;;) {

@@ -270,7 +270,9 @@ class AuditTest {
             List<JsonNode> lines = lines(file);
             assertEquals(JSON.readTree(grant), lines.get(0).get("grant"));
             assertEquals("/v1/auth/tokens/" + id, lines.get(0).path("location").asText());
-            assertEquals(JSON.readTree("{\"name\":\"shop\"," + allow + "}"), lines.get(1).get("grant"));
+            assertEquals(
+                    JSON.readTree("{\"name\":\"shop\"," + allow + "}"),
+                    lines.get(1).get("grant"));
             assertFalse(lines.get(2).has("grant"), "a stranger must not choose what the log holds");
         }
     }

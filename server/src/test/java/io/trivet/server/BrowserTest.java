@@ -156,6 +156,61 @@ class BrowserTest {
     }
 
     @Test
+    void when_aPrefixHasQuotas_then_itsUsageShowsThem_andPrefixesStayText() throws Exception {
+        put("team/a", "x".repeat(1018));
+        node.send("PUT", "/v1/quotas?prefix=team/", "{\"max_bytes\":1100,\"max_keys\":1000}");
+        node.send("PUT", "/v1/quotas?prefix=team/%3Cimg%20src=x%3E", "{\"max_keys\":0}");
+        node.send("PUT", "/v1/quotas?prefix=team/a", "{\"max_bytes\":4096}");
+        browser.open(node.uri("/ui/#usage?prefix=team/"));
+        browser.see("team/93%1.0 KiB of 1.1 KiB · 1 of 1,000 keys");
+        browser.see("team/<img src=x>100%0 of 0 keys");
+        browser.see("team/a25%1.0 KiB of 4.0 KiB");
+        assertEquals("0", browser.run("return document.querySelectorAll('main img').length"));
+        browser.checkScreens("quotas");
+        node.send("DELETE", "/v1/quotas?prefix=team/", null);
+    }
+
+    @Test
+    void when_tokensHaveChangedAKey_then_itsHistoryNamesThem_backToTheCompaction() throws Exception {
+        String[] root = {"Authorization", "Bearer secret"};
+        try (TestNode guarded = TestNode.settled(folder.resolve("authors"), "auth.root_token=secret")) {
+            String allow = "{\"name\":\"<img src=x>\",\"allow\":[{\"access\":\"write\",\"key\":\"k\"}]}";
+            String token = JSON.readTree(
+                            guarded.send("POST", "/v1/auth/tokens", allow, root).body())
+                    .path("token")
+                    .asText();
+            guarded.send("PUT", "/v1/kv/k", "first", root);
+            String second = guarded.send("PUT", "/v1/kv/k", "second", root)
+                    .headers()
+                    .firstValue("Kv-Revision")
+                    .orElseThrow();
+            String compaction = "{\"revision\":" + second + "}";
+            assertEquals(
+                    200,
+                    guarded.send("POST", "/v3/kv/compaction", compaction, "Authorization", "secret")
+                            .statusCode());
+            for (int i = 0; i < 100; i++) {
+                guarded.send("PUT", "/v1/kv/k", "later", root);
+            }
+            guarded.send("DELETE", "/v1/kv/k", null, "Authorization", "Bearer " + token);
+
+            browser.open(guarded.uri("/ui/"));
+            browser.run("sessionStorage.setItem('trivet-token', 'secret')");
+            browser.open(guarded.uri("/ui/?#keys?key=k"));
+            browser.click("History");
+            browser.see("by root");
+            String newest = browser.run("return document.querySelector('.history li span').textContent");
+            assertTrue(newest.matches("Revision \\d+ deleted [0-9:./-]+ by <img src=x>"), newest);
+            browser.click("Earlier changes");
+            browser.see("are compacted.");
+            assertEquals("103", browser.run("return document.querySelectorAll('.history li').length"));
+            browser.checkScreens("history");
+            browser.run("document.querySelector('.history li:last-child a').click()");
+            browser.see("first");
+        }
+    }
+
+    @Test
     void when_somethingChanges_then_itIsSeenAtOnce() {
         browser.open(node.uri("/ui/#changes?prefix=live/"));
         browser.see("Live.");
@@ -239,6 +294,7 @@ class BrowserTest {
                 bad: Writes of new data are refused until there is space. Reads and deletions work.
                 busy: It has a leader, but requests may fail. It will go on if one node fails.
                 busy: Reads and writes are possible, and will go on if one node fails.
+                good: Reads and writes are possible, and will go on if one node fails.
                 good: Reads and writes are possible, and will go on if one node fails.""", browser.run("""
                 return import('./verdict.js').then(({ verdictOf, ignore }) => {
                   const [a, b, c] = ['a', 'b', 'c'].map(id => ({ id, role: 'follower', votes: true }))
@@ -254,6 +310,7 @@ class BrowserTest {
                     { alerts: [{ name: 'TrivetAuditFails', severity: 'critical' }] },
                     warning('new'),
                     warning('known'),
+                    { alerts: [{ name: 'TrivetQuotaNearlyFull', severity: 'warning', firing: true }] },
                   ].map(state => verdictOf({ node: 'b', leader: 'a', members: [a, b, c], alerts: [], ...state }))
                     .map(({ mood, text }) => `${mood}: ${text}`).join('\\n')
                 })"""));
