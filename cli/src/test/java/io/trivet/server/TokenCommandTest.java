@@ -163,6 +163,7 @@ class TokenCommandTest {
                 as("root", "token", "create", reason, "--admin"));
 
         new Run(code, "", err.toString()).fails(6, reason, "the new token is revoked");
+        assertEquals(1, err.toString().lines().count());
         assertEquals(List.of(), named(reason));
     }
 

@@ -26,6 +26,7 @@ public final class TeamCommands {
         }
 
         @Spec
+        @SuppressWarnings("UnusedMethod") // picocli calls it
         final void addSubcommands(CommandSpec group) {
             subcommands.forEach(command -> group.addSubcommand(null, new CommandLine(command)));
         }

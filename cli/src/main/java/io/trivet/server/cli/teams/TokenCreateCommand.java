@@ -76,8 +76,7 @@ final class TokenCreateCommand extends AdminCommand {
         try {
             printSecret(created);
         } catch (IOException e) { // also a closed pipe, which other commands take for success
-            warn(e.getMessage() + "; " + revoke(client, created.id()));
-            return ExitCode.STORAGE;
+            throw new IOException(e.getMessage() + "; " + revoke(client, created.id()), e);
         }
         Token token = new Token(created.id(), name, allow, ttl, List.of());
         warn("created the " + TokenText.summary(token) + "; expires " + TokenText.expiry(token));
