@@ -73,7 +73,9 @@ class AuditTest {
     void when_anyCallMayWrite_then_itHasLineWithWhatItIsAbout(String call) throws Exception {
         String method = call.split(" ")[0];
         String path = call.split(" ")[1];
-        String query = path.equals("/v1/kv") ? "?prefix=of-the-query" : path.startsWith("/v1/locks") ? "?token=1" : "";
+        String query = path.matches("/v1/(kv|quotas)")
+                ? "?prefix=of-the-query"
+                : path.startsWith("/v1/locks") ? "?token=1" : "";
         int before = lines().size();
         HttpResponse<String> answer =
                 node.send(method, path.replace("{key}", "of-the-path") + query, BODIES.getOrDefault(path, SECRET));
