@@ -135,7 +135,7 @@ limits:
   max_page: 1000  # an integer from 1 to 10000
   # How many long lists are read from the store concurrently, on one thread each; the others take turns.
   max_lists: 2  # an integer from 1 to 1000
-  # The maximum number of comparisons and operations in a transaction. etcd's API counts them as etcd does.
+  # The maximum number of comparisons in a transaction, and of operations in each of its lists.
   max_operations: 1000  # an integer from 1 to 100000
   # The maximum size of a transaction request.
   max_transaction: 8MiB  # a size from 1KiB to 8MiB
@@ -145,16 +145,16 @@ limits:
   max_forwards: 4096  # an integer from 1 to 1000000
   # The rate limit for each client, in requests per second; 0 is unlimited.
   rate: 0  # an integer from 0 to 1000000
-  # The storage quota; above it, writes are rejected but deletes still work.
+  # The maximum size of the store. History gives way first; then writes are rejected but deletes still work.
   max_store: 1024GiB  # a size from 1MiB to 1024GiB
-  # The minimum free disk space; below it, writes are rejected but deletes still work.
+  # The minimum free disk space. History gives way first; then writes are rejected but deletes still work.
   min_free_disk: 1GiB  # a size from 0 to 1024GiB
 
 retention:
   # How many of the newest revisions stay readable; older ones are compacted.
   revisions: 100000  # an integer from 1 to 1000000000000
-  # The minimum time before a revision is compacted, however many revisions that retains.
-  min_age: 5m  # a duration from 0ms to 24h
+  # The minimum time before a revision is compacted, unless a member needs its space.
+  min_age: 5m  # a duration from 0ms to 3660d
   # How often the leader checks whether compaction is due.
   interval: 1s  # a duration from 10ms to 1h
 

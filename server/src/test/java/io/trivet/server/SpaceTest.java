@@ -58,6 +58,21 @@ class SpaceTest {
         }
     }
 
+    @Test
+    @Tag("gate")
+    void when_overwritesFillTheStore_then_onlyTheOldestHistoryGivesWay() throws Exception {
+        try (TestNode node = TestNode.settled(folder, "limits.max_store=8MiB", "retention.interval=1h")) {
+            long end = System.nanoTime() + PATIENCE;
+            int rounds = 0;
+            for (; rounds < 90 || node.status("GET", "/v1/kv?prefix=small&revision=2", null) != 410; rounds++) {
+                assertTrue(System.nanoTime() < end, "nothing is compacted");
+                assertEquals(rounds == 0 ? 201 : 204, put(node, 0).statusCode());
+                assertEquals(rounds == 0 ? 201 : 204, node.status("PUT", "/v1/kv/small", "v"));
+            }
+            assertEquals(200, node.status("GET", "/v1/kv/small?revision=" + 2 * (rounds - 50), null));
+        }
+    }
+
     private HttpResponse<String> put(TestNode node, int key) {
         StringBuilder value = new StringBuilder();
         random.ints(VALUE_CHARACTERS, '!', '~').forEach(character -> value.append((char) character));

@@ -306,7 +306,7 @@ public final class Settings {
             "limits.max_operations",
             integer(1, 100_000),
             "1000",
-            "The maximum number of comparisons and operations in a transaction. etcd's API counts them as etcd does.");
+            "The maximum number of comparisons in a transaction, and of operations in each of its lists.");
     static final Setting<Integer> MAX_TRANSACTION = setting(
             "limits.max_transaction", smallSize("1KiB", "8MiB"), "8MiB", "The maximum size of a transaction request.");
     static final Setting<Long> MAX_INFLIGHT_BYTES = setting(
@@ -328,12 +328,12 @@ public final class Settings {
             "limits.max_store",
             size("1MiB", "1024GiB"),
             "1024GiB",
-            "The storage quota; above it, writes are rejected but deletes still work.");
+            "The maximum size of the store. History gives way first; then writes are rejected but deletes still work.");
     static final Setting<Long> MIN_FREE_DISK = setting(
             "limits.min_free_disk",
             size("0", "1024GiB"),
             "1GiB",
-            "The minimum free disk space; below it, writes are rejected but deletes still work.");
+            "The minimum free disk space. History gives way first; then writes are rejected but deletes still work.");
 
     static final Setting<Long> REVISIONS = setting(
             "retention.revisions",
@@ -342,9 +342,9 @@ public final class Settings {
             "How many of the newest revisions stay readable; older ones are compacted.");
     static final Setting<Duration> MIN_AGE = setting(
             "retention.min_age",
-            duration("0ms", "24h"),
+            duration("0ms", "3660d"),
             "5m",
-            "The minimum time before a revision is compacted, however many revisions that retains.");
+            "The minimum time before a revision is compacted, unless a member needs its space.");
     static final Setting<Duration> RETENTION_INTERVAL = setting(
             "retention.interval",
             duration("10ms", "1h"),

@@ -107,7 +107,7 @@ public final class DataFiles {
         return root.resolve("backup");
     }
 
-    static Path raft(Path root) {
+    public static Path raft(Path root) {
         return root.resolve("raft");
     }
 

@@ -8,7 +8,6 @@ import io.trivet.server.raft.election.Elections;
 import io.trivet.server.raft.read.LogPages;
 import io.trivet.server.raft.status.RaftContext;
 import io.trivet.server.raft.storage.RaftStorage;
-import io.trivet.server.raft.storage.StorageSpace;
 import io.trivet.server.raft.takeover.Takeovers;
 import io.trivet.statemachine.checkpoint.KnownDigests;
 import io.trivet.statemachine.command.CorruptException;
@@ -44,14 +43,13 @@ public record RaftService(
     private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
 
     @Override
-    public long freeBytes() {
-        return storage.space().freeBytes();
+    public long compactionGoal() {
+        return context.space().compactionGoal();
     }
 
     @Override
-    public boolean isSpaceTight() {
-        StorageSpace space = storage.space();
-        return (space.isTight() || !context.space().shortage().isEmpty()) && space.compactionFreesSpace();
+    public String fullestMember() {
+        return context.space().fullestMember();
     }
 
     @Override

@@ -1,15 +1,13 @@
 package io.trivet.server.raft;
 
 /**
- * How much space there is for old revisions. Implemented by {@link RaftService}, and faked in tests and the simulation.
+ * How much space there is for old revisions, as far as this node knows as the leader. Implemented by {@link RaftService}, and
+ * faked in tests and the simulation.
  */
 public interface SpaceLeft {
-    /** How much of its disk this node may still use. */
-    long freeBytes();
+    /** The revision up to which history has to give way, as a member needs its space; 0 if none does. */
+    long compactionGoal();
 
-    /**
-     * Whether old revisions have to be compacted: this node or, as far as it knows as the leader, another member has hardly
-     * any space left, and compaction would free some.
-     */
-    boolean isSpaceTight();
+    /** The id of the member that needs the {@link #compactionGoal}. */
+    String fullestMember();
 }

@@ -10,6 +10,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Write;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +20,16 @@ import org.slf4j.LoggerFactory;
  * steps: a compaction is written in one batch, together with the keys that were deleted, and other writes wait for it.
  * Every node tracks the age of its revisions, so that a new leader knows it.
  *
- * <p>While the leader's disk has less free space than the store's size, only the number of revisions counts: the store
- * may grow by that much while a snapshot is being taken. While a member is almost out of space, no long history is kept
- * at all.
+ * <p>While a member lacks space, the oldest history gives way sooner, as far as that member needs it.
  */
 public final class CompactionTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CompactionTask.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** How often the members' need for space is checked, whatever the policy's interval. Writes may be waiting for it. */
+    private static final Duration SPACE_INTERVAL = Duration.ofMillis(250);
+
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
     private final Scheduler scheduler;
     private final ReplicatedLog log;
@@ -34,7 +38,7 @@ public final class CompactionTask implements AutoCloseable {
     private final RevisionAges ages;
     private final SpaceLeft space;
     private final TimerThread timer;
-    private boolean diskIsShort;
+    private @Nullable Deadline nextWarning;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
     /** Compacts nothing until it is started. */
@@ -51,6 +55,11 @@ public final class CompactionTask implements AutoCloseable {
 
     public void start() {
         timer.every(policy.interval(), this::compact);
+        timer.every(SPACE_INTERVAL, () -> {
+            if (goalForSpace() > store.compactedRevision()) {
+                compact();
+            }
+        });
     }
 
     /**
@@ -69,11 +78,19 @@ public final class CompactionTask implements AutoCloseable {
         return running;
     }
 
-    /** The revision up to which the policy compacts; 0 if this node does not lead. */
+    /** The revision up to which to compact; 0 if this node does not lead. */
     private long target() {
         long revision = store.revision();
         long old = ages.oldBefore(revision, scheduler.nanoTime());
-        return log.isLeader() ? target(revision, old) : 0;
+        if (!log.isLeader()) {
+            return 0;
+        }
+        long byPolicy = Math.min(revision - policy.revisions(), old);
+        long bySpace = goalForSpace();
+        if (bySpace > Math.max(byPolicy, store.compactedRevision())) {
+            warnOfShortRetention(bySpace, revision);
+        }
+        return Math.max(byPolicy, bySpace);
     }
 
     private CompletableFuture<Void> compactTo(long target) {
@@ -85,28 +102,19 @@ public final class CompactionTask implements AutoCloseable {
                 .thenComposeAsync(compacted -> compactTo(target), timer);
     }
 
-    private long target(long revision, long byAge) {
-        if (space.isSpaceTight()) {
-            return revision;
-        }
-        long byNumber = revision - policy.revisions();
-        if (byAge < byNumber) {
-            checkDiskSpace();
-        }
-        return diskIsShort ? byNumber : Math.min(byNumber, byAge);
+    private long goalForSpace() {
+        return Math.min(space.compactionGoal(), store.revision());
     }
 
-    private void checkDiskSpace() {
-        long free = space.freeBytes();
-        long taken = store.figures().tableBytes();
-        if (free < taken && !diskIsShort) {
+    private void warnOfShortRetention(long oldest, long revision) {
+        if (nextWarning == null || nextWarning.hasPassed()) {
+            nextWarning = Deadline.after(WARNING_INTERVAL, scheduler);
             LOG.warn(
-                    "the disk has {} MiB left, less than the store's {} MiB: revisions are compacted before they have"
-                            + " retention.min_age",
-                    free >> 20,
-                    taken >> 20);
+                    "retention is cut short, as {} needs the space: only the last {} revisions stay readable; trivet"
+                            + " usage shows what fills the store",
+                    space.fullestMember(),
+                    revision - oldest + 1);
         }
-        diskIsShort = free < taken;
     }
 
     @Override

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a leader has compacted of 5,000 revisions. */
 class CompactionTaskTest {
-    private static final long NO_ROOM = 0;
-
     @TempDir
     private Path folder;
 
@@ -31,7 +29,7 @@ class CompactionTaskTest {
     private Store store;
 
     private AppliedLog log;
-    private boolean spaceIsTight;
+    private long compactionGoal;
 
     @BeforeEach
     void open() {
@@ -53,13 +51,13 @@ class CompactionTaskTest {
     void when_theStoreIsClosed_then_itIsPutOff() {
         store.close();
         try (RecordedLog logged = new RecordedLog(CompactionTask.class)) {
-            compact(Duration.ZERO, Long.MAX_VALUE, true);
+            compact(Duration.ZERO, true);
             assertEquals(List.of(), logged.warningsOfThisThread());
         }
 
         openStore();
         assertEquals(0, store.compactedRevision());
-        compact(Duration.ZERO, Long.MAX_VALUE, true);
+        compact(Duration.ZERO, true);
         assertEquals(4_900, store.compactedRevision(), "it is compacted after the restart");
     }
 
@@ -67,45 +65,56 @@ class CompactionTaskTest {
     void when_authenticationIsOn_then_itStillCompacts() {
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
         log.apply(List.of(new Command.ChangeAccounts(store.accounts().revision(), new AccountChange.Enable(true))));
-        compact(Duration.ZERO, Long.MAX_VALUE, true);
+        compact(Duration.ZERO, true);
         assertEquals(4_900, store.compactedRevision());
     }
 
     @Test
     void when_revisionsAreYoung_then_theyAreKeptHoweverMany() {
-        compact(Duration.ofMinutes(5), Long.MAX_VALUE, true);
+        compact(Duration.ofMinutes(5), true);
         assertEquals(0, store.compactedRevision());
     }
 
     @Test
     void when_noAgeIsAsked_then_theirNumberCounts() {
-        compact(Duration.ZERO, Long.MAX_VALUE, false);
+        compact(Duration.ZERO, false);
         assertEquals(0, store.compactedRevision(), "only a leader compacts");
-        compact(Duration.ZERO, Long.MAX_VALUE, true);
+        compact(Duration.ZERO, true);
         assertEquals(4_900, store.compactedRevision());
     }
 
     @Test
-    void when_diskHasLessRoomThanTheStoreTakes_then_theirNumberCounts() {
-        compact(Duration.ofMinutes(5), NO_ROOM, true);
-        assertEquals(4_900, store.compactedRevision());
+    void when_aMemberNeedsSpace_then_onlyThatMuchGivesWayAndItIsLogged() {
+        compactionGoal = 1_000;
+        try (RecordedLog logged = new RecordedLog(CompactionTask.class)) {
+            compact(Duration.ofMinutes(5), true);
+            assertEquals(1_000, store.compactedRevision());
+            assertEquals(
+                    List.of("retention is cut short, as n2 needs the space: only the last 4001 revisions stay readable;"
+                            + " trivet usage shows what fills the store"),
+                    logged.warningsOfThisThread());
+        }
     }
 
     /** Or what was deleted would keep its space as long as nobody can write. */
     @Test
-    void when_thereIsHardlyAnySpace_then_nothingOfThePastIsKept() {
-        spaceIsTight = true;
-        compact(Duration.ofMinutes(5), Long.MAX_VALUE, true);
-        assertEquals(5_000, store.compactedRevision());
+    void when_aMemberIsFullWithoutItsHistory_then_allIsCompactedInSteps() {
+        compactionGoal = Long.MAX_VALUE;
+        compact(Duration.ofMinutes(5), true);
+        assertEquals(
+                List.of(2_001L, 4_002L, 5_000L),
+                log.proposed.stream()
+                        .map(step -> ((Command.Compact) step).revision())
+                        .toList());
     }
 
-    private record Space(long freeBytes, boolean isSpaceTight) implements SpaceLeft {}
+    private record Space(long compactionGoal, String fullestMember) implements SpaceLeft {}
 
-    private void compact(Duration minAge, long freeBytes, boolean leader) {
+    private void compact(Duration minAge, boolean leader) {
         NodeConfig.Retention policy = new NodeConfig.Retention(100, minAge, Duration.ofSeconds(1));
         log.leader = leader;
         try (CompactionTask retention =
-                new CompactionTask(SystemScheduler.INSTANCE, log, store, policy, new Space(freeBytes, spaceIsTight))) {
+                new CompactionTask(SystemScheduler.INSTANCE, log, store, policy, new Space(compactionGoal, "n2"))) {
             retention.compact().join();
         }
     }

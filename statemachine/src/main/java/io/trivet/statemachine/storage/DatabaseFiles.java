@@ -22,8 +22,11 @@ import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.LevelMetaData;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.SstFileMetaData;
 
 /** The disk usage of a {@link Database}, and the compactions that reduce it. Any thread, like the database. */
@@ -90,6 +93,21 @@ public final class DatabaseFiles {
 
     long tableBytes(Family family) {
         return property(family, "rocksdb.live-sst-files-size");
+    }
+
+    /** About how many bytes of a family's tables hold a range of rows, deleted ones included. */
+    long tableBytes(Family family, byte[] from, byte[] before) {
+        database.checkOpen();
+        try (Slice start = new Slice(from);
+                Slice end = new Slice(before)) {
+            List<Range> range = List.of(new Range(start, end));
+            return rocks.getApproximateSizes(database.family(family), range, SizeApproximationFlag.INCLUDE_FILES)[0];
+        }
+    }
+
+    /** The size of a family's tables in level 0. The rows that they replace still take space in the other levels. */
+    long newTableBytes(Family family) {
+        return levels(family).getFirst().size();
     }
 
     long blobBytes() {
@@ -241,16 +259,17 @@ public final class DatabaseFiles {
     }
 
     /**
-     * Reclaims some disk space of deleted rows: in each family, it compacts the key range of the table file with the
-     * most deletions. May take long; {@link #stopReclaiming} cancels it.
+     * Reclaims some disk space of deleted and replaced rows: in each family, it compacts a new table, or the key range of the
+     * one with the most deletions. May take long; {@link #stopReclaiming} cancels it.
      */
     public void reclaim() {
         database.checkOpen();
         List<LiveFileMetaData> files = rocks.getLiveFilesMetaData();
         for (Family family : Family.values()) {
+            boolean replacesRows = family == Family.LATEST || family == Family.META;
             files.stream()
                     .filter(file -> Arrays.equals(file.columnFamilyName(), family.rocksName()))
-                    .filter(file -> file.numDeletions() > 0)
+                    .filter(file -> file.numDeletions() > 0 || (file.level() == 0 && replacesRows))
                     .max(Comparator.<LiveFileMetaData>comparingInt(file -> file.level() == 0 ? 1 : 0)
                             .thenComparingLong(LiveFileMetaData::numDeletions))
                     .ifPresent(file -> reclaim(family, file));

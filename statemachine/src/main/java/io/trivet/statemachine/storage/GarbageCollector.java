@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +91,11 @@ public final class GarbageCollector {
     /** The size of the files that were chosen since step 1. */
     private long chosenBytes;
 
+    /** The size of the live values in those files, which exist twice until the next step 1. */
+    private final AtomicLong copiedBytes = new AtomicLong();
+
     /** {@link Database#deletedValueBytes} at step 1; negative before the first, as an earlier process may have deleted values. */
-    private long countedBytes = -1;
+    private volatile long countedBytes = -1;
 
     /** The state in which step 2 last found nothing. */
     private @Nullable Look lastEmptyLook;
@@ -125,13 +129,26 @@ public final class GarbageCollector {
         }
         long deleted = database.deletedValueBytes() - countedBytes;
         boolean hasCopies = chosenBytes > 0;
-        if (countedBytes < 0 || deleted + chosenBytes >= worthCounting() || (hasCopies && urgency != Urgency.NORMAL)) {
+        if (countedBytes < 0
+                || deleted + chosenBytes >= worthCounting()
+                || (hasCopies && urgency != Urgency.NORMAL)
+                || (urgency == Urgency.HIGHEST && deleted > files.tableBytes(Family.VALUES) * GARBAGE_PER_REFERENCE)) {
             return count();
         } else if (choose(urgency)) {
             return true;
         }
         // If nothing is being deleted, no later count would remove the copies.
         return (deleted == 0 ? hasCopies : urgency == Urgency.HIGHEST) && count();
+    }
+
+    /** At most how many bytes of the blob files the steps could free, if that were most urgent. Any thread. */
+    long garbageBytes() {
+        long uncounted = database.deletedValueBytes() - Math.max(0, countedBytes) + copiedBytes.get();
+        long counted = files.blobFiles().stream()
+                .filter(file -> file.garbageShare() >= Urgency.HIGHEST.garbageShare)
+                .mapToLong(Blobs::garbageBytes)
+                .sum();
+        return Math.min(counted + uncounted, files.blobBytes());
     }
 
     private long worthCounting() {
@@ -149,6 +166,7 @@ public final class GarbageCollector {
         due = null;
         countedBytes = now.deletedBytes();
         chosenBytes = 0;
+        copiedBytes.set(0);
         return true;
     }
 
@@ -173,6 +191,7 @@ public final class GarbageCollector {
         } else if (liveBytes > files.spareBytes()) {
             return false;
         }
+        copiedBytes.addAndGet(liveBytes);
         best.forEach(this::begin);
         // The size of small files alone might never trigger the step 1 that deletes them.
         chosenBytes += best.size() > 1 ? worthCounting() : best.get(0).bytes();

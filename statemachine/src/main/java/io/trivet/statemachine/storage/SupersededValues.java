@@ -23,7 +23,8 @@ public final class SupersededValues {
                 .array();
     }
 
-    private static int bytes(byte[] note) {
+    /** The length of the value that a note stands for. */
+    static int bytes(byte[] note) {
         return ByteBuffer.wrap(note).getInt(KEY_BYTES);
     }
 
@@ -49,12 +50,16 @@ public final class SupersededValues {
         }
     }
 
+    /** The notes of all revisions that are not compacted, oldest first. */
+    static Cursor notes(View view) {
+        long first = Meta.state(view).compactedRevision() + 1;
+        return view.rows(Family.HISTORY, Keys.supersededValue(first, 0), Keys.supersededValue(Long.MAX_VALUE, 0));
+    }
+
     /** The total size of the superseded values. Stops counting once it exceeds {@code enough}. */
     public static long bytes(View view, long enough) {
-        long first = Meta.state(view).compactedRevision() + 1;
         long bytes = 0;
-        try (Cursor notes =
-                view.rows(Family.HISTORY, Keys.supersededValue(first, 0), Keys.supersededValue(Long.MAX_VALUE, 0))) {
+        try (Cursor notes = notes(view)) {
             for (; notes.hasRow() && bytes <= enough; notes.next()) {
                 bytes += bytes(notes.value());
             }

@@ -89,7 +89,7 @@ final class MemberMonitor implements Runnable {
         if (runs % RUNS_FOR_LAG == 0) {
             polled.thenAcceptAsync(this::updateLag, thread);
         }
-        if (!space.shortage().isEmpty()) {
+        if (space.isUsedUp()) {
             // A no-op entry. Without a new entry, no member could take a snapshot and delete the previous one.
             proposer.proposeHere(new Command.Compact(0), Deadline.after(INTERVAL, context.scheduler()));
         }

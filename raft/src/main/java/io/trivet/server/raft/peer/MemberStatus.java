@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param syncTime the median time of its log's last syncs; zero when that is not known
  * @param hangs whether the fault keeps it from storing entries. A corrupt member still stores them
  * @param freeBytes how much of its disk it may still use; {@link #UNKNOWN_SPACE} if it does not say
+ * @param room how much more data it can take now
  */
 public record MemberStatus(
         Role role,
@@ -50,7 +51,52 @@ public record MemberStatus(
         Candidacy candidacy,
         boolean hangs,
         long freeBytes,
-        RootToken rootToken) {
+        RootToken rootToken,
+        Room room) {
+
+    /** The status of a member that does not report its room. */
+    public MemberStatus(
+            Role role,
+            long term,
+            @Nullable String leader,
+            long appliedIndex,
+            long committedIndex,
+            long revision,
+            String version,
+            int level,
+            int clusterLevel,
+            String shortage,
+            LoadingProgress loading,
+            Map<String, Duration> behind,
+            String fault,
+            Duration syncTime,
+            Integrity integrity,
+            Candidacy candidacy,
+            boolean hangs,
+            long freeBytes,
+            RootToken rootToken) {
+        this(
+                role,
+                term,
+                leader,
+                appliedIndex,
+                committedIndex,
+                revision,
+                version,
+                level,
+                clusterLevel,
+                shortage,
+                loading,
+                behind,
+                fault,
+                syncTime,
+                integrity,
+                candidacy,
+                hangs,
+                freeBytes,
+                rootToken,
+                Room.UNKNOWN);
+    }
 
     /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0 (Remove at floor 11: that case). */
     public static final long UNKNOWN_SPACE = Long.MAX_VALUE;
@@ -102,7 +148,8 @@ public record MemberStatus(
                         candidacy,
                         hangs,
                         freeBytes,
-                        rootToken);
+                        rootToken,
+                        room);
     }
 
     /** Whether it has found corruption that is not repaired yet. */

@@ -98,7 +98,7 @@ public final class SnapshotSchedule implements Runnable {
                 || now - lastStart >= everyNanos
                 || space.mergedTables() - mergedAtStart >= MANY_TABLES;
         boolean postponed = catchingUp
-                && space.shortage().isEmpty() // else writes are refused, and few entries follow the snapshot
+                && !space.isUsedUp() // else writes wait or are refused, and few entries follow the snapshot
                 && writes < CATCHING_UP_FACTOR * everyEntries
                 && bytes < CATCHING_UP_FACTOR * everyBytes;
         // Without a new entry JRaft takes no snapshot, but compacts the log up to the last one, instead of the one

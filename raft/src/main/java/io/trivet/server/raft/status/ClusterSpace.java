@@ -2,16 +2,19 @@ package io.trivet.server.raft.status;
 
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.MemberStatus;
+import io.trivet.server.raft.peer.Room;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether every member that responds has space for more data. The leader checks this before data enters the log, as all
- * replicas must apply what is in the log. Observers do not count, nor do members that wait for space for a snapshot.
- * Thread-safe; nothing blocks.
+ * Whether every member that responds has space for more data, and for how much. The leader checks this before data enters the
+ * log, as all replicas must apply what is in the log. Observers do not count, nor do members that wait for space for a
+ * snapshot. Thread-safe; nothing blocks.
  */
 public final class ClusterSpace {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterSpace.class);
@@ -21,6 +24,24 @@ public final class ClusterSpace {
     private final Leadership leadership;
     private volatile String others = "";
     private volatile long othersFreeBytes = MemberStatus.UNKNOWN_SPACE;
+    private final WriteBudget smallWrites = new WriteBudget();
+    private final WriteBudget largeWrites = new WriteBudget();
+    private volatile boolean isReclaiming;
+    private volatile Demand demand = Demand.NONE;
+
+    /** A member's {@link Room#compactionGoal}. */
+    private record Demand(String member, long revision) {
+        static final Demand NONE = new Demand("", 0);
+
+        static Demand of(MemberView view) {
+            MemberStatus status = view.status();
+            boolean isOlderBuildShort = // Remove at floor 11
+                    status.room().equals(Room.UNKNOWN) && !status.shortage().isEmpty();
+            return new Demand(
+                    view.member().id(),
+                    isOlderBuildShort ? Room.ALL_HISTORY : status.room().compactionGoal());
+        }
+    }
 
     /** Guarded by this. */
     private final List<Reservation> reservations = new ArrayList<>();
@@ -76,9 +97,30 @@ public final class ClusterSpace {
         return reservation;
     }
 
-    /** See {@link OwnCondition#compactionFreesSpace}. */
-    public boolean compactionFreesSpace() {
-        return own.compactionFreesSpace();
+    /** Counts a write that adds data against the room of the fullest member. Returns false if that is used up. */
+    public boolean tryTake(int bytes, boolean isSmall) {
+        return (isSmall ? smallWrites : largeWrites).tryTake(bytes);
+    }
+
+    /** Whether a member is beyond its limits, so that writes are refused or wait. */
+    public boolean isUsedUp() {
+        return isReclaiming || !shortage().isEmpty();
+    }
+
+    /** Whether a member is full even without its history, and a compaction would free some space. */
+    public boolean needsAllHistory() {
+        return demand.revision() == Room.ALL_HISTORY && own.compactionFreesSpace();
+    }
+
+    /** The revision up to which history has to give way; 0 for none, or {@link Room#ALL_HISTORY}. */
+    public long compactionGoal() {
+        long revision = demand.revision();
+        return revision != Room.ALL_HISTORY || own.compactionFreesSpace() ? revision : 0;
+    }
+
+    /** The id of the member with the highest {@link #compactionGoal}. */
+    public String fullestMember() {
+        return demand.member();
     }
 
     /** Discards the other members' reports, as this node does not lead. */
@@ -86,9 +128,10 @@ public final class ClusterSpace {
         reservations.clear();
         others = "";
         othersFreeBytes = MemberStatus.UNKNOWN_SPACE;
+        updateRoom(List.of());
     }
 
-    /** Updates the shortage and the free space from the members' status. */
+    /** Updates the shortage, the free space and the room from the members' status. */
     public synchronized void update(ClusterStatus cluster) {
         String found = cluster.members().stream()
                 .filter(view -> !view.member().id().equals(self) && !view.observer())
@@ -111,6 +154,20 @@ public final class ClusterSpace {
                 .filter(view -> !view.observer() && !view.status().waitsForSpace())
                 .filter(view -> view.status().freeBytes() != MemberStatus.UNKNOWN_SPACE)
                 .allMatch(view -> view.status().appliedIndex() >= reservation.index));
+        updateRoom(cluster.members().stream()
+                .filter(view -> !view.observer() && !view.status().waitsForSpace())
+                .toList());
+    }
+
+    private void updateRoom(List<MemberView> members) {
+        List<Room> rooms = members.stream().map(view -> view.status().room()).toList();
+        smallWrites.renew(rooms.stream().mapToLong(Room::smallBytes).reduce(Room.UNKNOWN.smallBytes(), Math::min));
+        largeWrites.renew(rooms.stream().mapToLong(Room::largeBytes).reduce(Room.UNKNOWN.largeBytes(), Math::min));
+        isReclaiming = rooms.stream().anyMatch(Room::isUsedUp);
+        demand = members.stream()
+                .map(Demand::of)
+                .max(Comparator.comparingLong(Demand::revision))
+                .orElse(Demand.NONE);
     }
 
     private static String describe(String member, String shortage) {

@@ -127,7 +127,8 @@ public final class OwnStatus implements OwnCondition {
                 placement.candidacy(isPartitioned()),
                 !hang.isEmpty(),
                 freeBytes(),
-                rootToken);
+                rootToken,
+                storage.space().room());
     }
 
     /** Whether this node has a leader, and cannot connect to it. */

@@ -11,6 +11,9 @@ public interface LogDisk {
     /** How much of it this node may still use. */
     long freeBytes();
 
+    /** How much of it the store, the log and the snapshots take. Looks at each of their files. */
+    long ownBytes();
+
     /** Counts the inodes. Blocks like {@link Inodes#of}. */
     Inodes inodes() throws IOException;
 
@@ -24,6 +27,11 @@ public interface LogDisk {
         @Override
         public long freeBytes() {
             return directory.toFile().getUsableSpace();
+        }
+
+        @Override
+        public long ownBytes() {
+            return OwnFiles.bytes(directory);
         }
 
         @Override

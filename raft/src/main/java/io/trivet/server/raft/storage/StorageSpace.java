@@ -7,10 +7,12 @@ import io.trivet.server.directory.DataFiles;
 import io.trivet.server.directory.DownloadDirectory;
 import io.trivet.server.directory.Inodes;
 import io.trivet.server.raft.peer.LoadingProgress;
+import io.trivet.server.raft.peer.Room;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.CorruptException;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.StoreFigures;
+import io.trivet.statemachine.storage.Surplus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,18 +28,12 @@ import org.slf4j.LoggerFactory;
  * Whether this node has space for more data. Some of the disk has to stay free, because it takes space to free space:
  * deleted records stay until their revisions are compacted, new files are written before the old ones are deleted, and
  * the last snapshot keeps these until there is a newer one. Space is bytes and inodes. Thread-safe.
+ *
+ * <p>History, garbage and the log can be reclaimed, so they only use up the {@link Room}, and writes wait. There is a
+ * {@link #shortage} only if the node would be beyond its limits without them, or if reclaiming has stalled.
  */
 public final class StorageSpace implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageSpace.class);
-
-    /** The configured minimum of free space is capped at 1/PART_OF_DISK of the disk. */
-    private static final int PART_OF_DISK = 4;
-
-    /**
-     * Caps the reserve for compactions. One may rewrite all of a small store, but hardly more than 700 MiB of a large
-     * one.
-     */
-    private static final long MAX_FOR_COMPACTION = 1L << 30;
 
     /** Hysteresis: a shortage is over only once 1/MARGIN of the limit is spare, so that it does not flap. */
     private static final int MARGIN = 16;
@@ -47,6 +43,24 @@ public final class StorageSpace implements AutoCloseable {
 
     /** A smaller history is not compacted: that would free hardly any space, and fail watches that want to resume. */
     private static final long MIN_HISTORY_BYTES = 8 << 20;
+
+    /** A byte that is written takes space in the log, in the store and in the store's reserve. */
+    private static final int DISK_PER_BYTE = 4;
+
+    /** Small writes leave 1/PART_OF_RESERVE of the reserve free. */
+    private static final int PART_OF_RESERVE = 4;
+
+    /** The log is cut in files of this size. */
+    private static final long LOG_FILE_BYTES = 8 << 20;
+
+    /** Even memtables without rows have a size, which is below this. */
+    private static final long EMPTY_MEMORY_BYTES = 64 << 10;
+
+    /** While space is tight, garbage is reclaimed at the latest when it is 1/PART_OF_STORE of the store. */
+    private static final int PART_OF_STORE = 32;
+
+    /** Less garbage than this is reclaimed only if writes wait. */
+    private static final long MIN_GARBAGE_BYTES = 1 << 20;
 
     /** The interval between checks. A disk that is filled as fast as it writes must not be full before the next one. */
     private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -64,15 +78,19 @@ public final class StorageSpace implements AutoCloseable {
      */
     private static final Duration COLLECT_PAUSE = Duration.ofMillis(20);
 
+    private final Scheduler scheduler;
     private final Limits limits;
     private final Store store;
     private final Path snapshots;
     private final LogDisk disk;
     private final InodeMonitor inodes;
+    private final ReclaimProgress progress;
     private final TimerThread timer;
     private final TimerThread reclaimer;
     private volatile String shortage = "";
+    private volatile Room room = Room.UNKNOWN;
     private volatile boolean tight;
+    private volatile boolean isUrgent;
     private volatile long storeBytes;
     private volatile long reserve;
     private volatile long lastFreeBytes;
@@ -88,11 +106,13 @@ public final class StorageSpace implements AutoCloseable {
      */
     public StorageSpace(
             Scheduler scheduler, Limits limits, Store store, Path snapshots, LogDisk disk, InodeMonitor inodes) {
+        this.scheduler = scheduler;
         this.limits = limits;
         this.store = store;
         this.snapshots = snapshots;
         this.disk = disk;
         this.inodes = inodes;
+        this.progress = new ReclaimProgress(scheduler.nanoTime());
         this.timer = scheduler.timer("trivet-space");
         this.reclaimer = scheduler.timer("trivet-reclaim");
     }
@@ -126,7 +146,7 @@ public final class StorageSpace implements AutoCloseable {
     private void repeat(BooleanSupplier step, Consumer<CorruptException> onCorruption) {
         reclaimer.repeat(RECLAIM_INTERVAL, () -> {
             try {
-                return step.getAsBoolean() ? COLLECT_PAUSE : RECLAIM_INTERVAL;
+                return step.getAsBoolean() ? COLLECT_PAUSE : tight && shortage.isEmpty() ? INTERVAL : RECLAIM_INTERVAL;
             } catch (CorruptException e) {
                 onCorruption.accept(e);
                 return RECLAIM_INTERVAL;
@@ -162,6 +182,16 @@ public final class StorageSpace implements AutoCloseable {
         return shortage;
     }
 
+    /** How much more data this node could take at the last check. */
+    public Room room() {
+        return room;
+    }
+
+    /** Whether this node is beyond its limits, so that writes are refused or wait. */
+    public boolean isUsedUp() {
+        return !shortage.isEmpty() || room.isUsedUp();
+    }
+
     /** The size of the store's files at the last check. */
     public long storeBytes() {
         return storeBytes;
@@ -174,7 +204,11 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Whether compaction would free space. */
     public boolean compactionFreesSpace() {
-        return store.isHistoryLargerThan(Math.min(MIN_HISTORY_BYTES, limits.maxStoreBytes() / MARGIN));
+        return store.isHistoryLargerThan(keptHistoryBytes());
+    }
+
+    private long keptHistoryBytes() {
+        return Math.min(MIN_HISTORY_BYTES, limits.maxStoreBytes() / MARGIN);
     }
 
     /** How much of the disk this node may still use. */
@@ -189,35 +223,38 @@ public final class StorageSpace implements AutoCloseable {
 
     /** How much has to stay free beside a store of some size. */
     private static long reserveBeside(long storeBytes, Limits limits, LogDisk disk) {
-        long configured = Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK);
-        return Math.max(configured, Math.min(storeBytes + storeBytes / 2, MAX_FOR_COMPACTION));
+        return SpaceLimits.of(limits, disk).reserveBeside(storeBytes);
     }
 
     /** Checks the disk and the store, and returns the delay until the next check. One thread at a time. */
     public Duration check() {
         Inodes files = inodes.refresh();
+        SpaceLimits bounds = SpaceLimits.of(limits, disk);
         StoreFigures figures = store.figures();
         long taken = figures.tableBytes();
         storeBytes = taken;
-        long kept = reserveBeside(taken, limits, disk);
+        long kept = bounds.reserveBeside(taken);
         store.limitCompactions(() -> forCompactions(figures, kept));
         long free = freeBytes();
-        long max = limits.maxStoreBytes();
+        long max = bounds.maxStore();
         boolean wasShort = !shortage.isEmpty();
-        long needed = wasShort ? kept + kept / MARGIN : kept;
-        long neededInodes = files.reserve() + (wasShort ? files.reserve() / MARGIN : 0);
-        String found = "";
-        if (free < needed) {
-            found = "its disk has " + mebibytes(free) + " left, and " + mebibytes(needed)
-                    + " must stay free (limits.min_free_disk); delete keys or other files, or make the disk larger";
-        } else if (files.free() < neededInodes) {
-            found = "its disk has " + files.free() + " inodes left, and " + neededInodes
-                    + " must stay free; delete other files";
-        } else if (taken > max - (wasShort ? max / MARGIN : 0)) {
-            found = "its store takes " + mebibytes(taken) + " of " + mebibytes(max)
-                    + " (limits.max_store); delete keys, or raise the limit";
-        }
-        tight = !found.isEmpty() || free < kept + kept / 4 || taken > max - max / MARGIN;
+        String exceeded = exceededLimit(taken, free, kept, wasShort);
+        boolean isDiskTight = bounds.isDiskTight(taken, free);
+        long space = isDiskTight ? spaceForStore(taken, free, kept) : taken + free;
+        boolean isNear = isDiskTight || taken > bounds.largestWithHistory(space);
+        Outlook outlook = isNear ? store.surplus(surplus -> outlook(surplus, bounds, space)) : Outlook.AMPLE;
+        boolean isFull = !exceeded.isEmpty() && !outlook.mayFit();
+        long unflushed = unflushedBytes(figures);
+        room = room(bounds, taken + unflushed, free - unflushed, space, isFull ? Room.ALL_HISTORY : outlook.goal());
+        boolean hasStalled = progress.hasStalled(room.largeBytes(), scheduler.nanoTime());
+        boolean refuses = wasShort || isFull || hasStalled || store.level() < Room.LEVEL;
+        String found = refuses && !exceeded.isEmpty() ? exceeded : inodeShortage(files, wasShort);
+
+        boolean isUsedUp = !found.isEmpty() || room.isUsedUp();
+        tight = isUsedUp || isDiskTight || taken + unflushed > max - max / MARGIN;
+        long worthReclaiming = Math.min(taken / PART_OF_STORE, isDiskTight ? kept / MARGIN : max);
+        isUrgent = isUsedUp
+                || (tight && outlook.garbageBytes() + unflushed > Math.max(MIN_GARBAGE_BYTES, worthReclaiming));
         reserve = kept;
         lastFreeBytes = Math.max(0, free - figures.flushBytes());
         shortage = found;
@@ -226,9 +263,67 @@ public final class StorageSpace implements AutoCloseable {
         } else if (wasShort && found.isEmpty()) {
             LOG.info("this node has space for more data again");
         }
-        store.throttleWrites(found.isEmpty());
-        boolean isAmple = Math.min(free - needed, max - taken) > MAX_IN_LONG_INTERVAL;
-        return isAmple ? LONG_INTERVAL : INTERVAL;
+        store.throttleWrites(found.isEmpty() && free >= kept);
+        return Math.min(free - kept, max - taken) > MAX_IN_LONG_INTERVAL ? LONG_INTERVAL : INTERVAL;
+    }
+
+    /** Which limit on bytes this node is beyond, and what to do about it; empty if none. */
+    private String exceededLimit(long taken, long free, long kept, boolean withMargin) {
+        long max = limits.maxStoreBytes();
+        long needed = withMargin ? kept + kept / MARGIN : kept;
+        if (free < needed) {
+            return "its disk has " + mebibytes(free) + " left, and " + mebibytes(needed)
+                    + " must stay free (limits.min_free_disk); delete keys or other files, or make the disk larger";
+        } else if (taken > max - (withMargin ? max / MARGIN : 0)) {
+            return "its store takes " + mebibytes(taken) + " of " + mebibytes(max)
+                    + " (limits.max_store); delete keys, or raise the limit";
+        }
+        return "";
+    }
+
+    private static String inodeShortage(Inodes files, boolean withMargin) {
+        long needed = files.reserve() + (withMargin ? files.reserve() / MARGIN : 0);
+        return files.free() < needed
+                ? "its disk has " + files.free() + " inodes left, and " + needed + " must stay free; delete other files"
+                : "";
+    }
+
+    /**
+     * What the store and its reserve could take of the disk, if the log were cut and all replaced files deleted. What is not
+     * {@linkplain #worthASnapshot worth a snapshot} stays.
+     */
+    private long spaceForStore(long taken, long free, long kept) {
+        long own = disk.ownBytes() - LOG_FILE_BYTES - kept / MARGIN;
+        return Math.max(own, taken) + Math.max(free, freeBytes()); // files may have been deleted meanwhile
+    }
+
+    /**
+     * @param mayFit whether reclaiming may bring the store within the limits
+     * @param goal see {@link Room#compactionGoal}
+     */
+    private record Outlook(long garbageBytes, boolean mayFit, long goal) {
+        static final Outlook AMPLE = new Outlook(0, true, 0);
+    }
+
+    private Outlook outlook(Surplus surplus, SpaceLimits bounds, long space) {
+        return new Outlook(
+                surplus.garbageBytes(),
+                surplus.mayShrinkTo(bounds.largestStore(space), keptHistoryBytes()),
+                surplus.compactionFor(bounds.largestWithHistory(space), keptHistoryBytes()));
+    }
+
+    /** Takes the sizes as they will be after a flush. Small writes do not wait for the log or replaced files. */
+    private static Room room(SpaceLimits bounds, long taken, long free, long space, long goal) {
+        long kept = bounds.reserveBeside(taken);
+        long largest = bounds.largestStore(space);
+        return new Room(
+                Math.min(bounds.maxStore() - taken, Math.floorDiv(free - kept, DISK_PER_BYTE)),
+                Math.min(largest - taken + largest / MARGIN, (free - kept / PART_OF_RESERVE) / DISK_PER_BYTE),
+                goal);
+    }
+
+    private static long unflushedBytes(StoreFigures figures) {
+        return Math.max(0, figures.memoryTableBytes() - EMPTY_MEMORY_BYTES);
     }
 
     /**
@@ -301,16 +396,14 @@ public final class StorageSpace implements AutoCloseable {
         return canMakeFiles() && freeBytes() > store.figures().flushBytes();
     }
 
-    /** During a shortage, reclaims the space of deleted rows. One thread at a time, which it may block for long. */
+    /** Reclaims the space of deleted rows while that is urgent. One thread at a time, which it may block for long. */
     private void reclaim() {
-        StoreFigures figures = store.figures();
         long changes = store.revision() + store.compactedRevision();
-        boolean mayBeFull = figures.tableBytes() + figures.memoryTableBytes() > limits.maxStoreBytes();
-        if ((mayBeFull || !shortage.isEmpty()) && changes != flushed && canFlush()) {
+        if (isUrgent && (changes != flushed || unflushedBytes(store.figures()) > 0) && canFlush()) {
             store.flush();
             flushed = changes;
         }
-        if (!shortage.isEmpty() && canFlush() && mayRewrite()) { // a compaction flushes first
+        if (isUrgent && canFlush() && mayRewrite()) { // a compaction flushes first
             store.reclaim();
         }
     }
@@ -319,7 +412,7 @@ public final class StorageSpace implements AutoCloseable {
      * Reclaims some space of deleted large values. Returns whether there may be more. Runs on the reclaimer's thread.
      */
     private boolean collectGarbage() {
-        Urgency urgency = !shortage.isEmpty() ? Urgency.HIGHEST : tight ? Urgency.HIGH : Urgency.NORMAL;
+        Urgency urgency = isUrgent ? Urgency.HIGHEST : tight ? Urgency.HIGH : Urgency.NORMAL;
         return (urgency == Urgency.NORMAL || mayRewrite()) && store.collectGarbage(urgency);
     }
 

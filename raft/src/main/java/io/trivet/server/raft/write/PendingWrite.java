@@ -102,6 +102,11 @@ final class PendingWrite {
         return weight <= (long) SMALL_BYTES * writes.size();
     }
 
+    /** Whether one write of this size is small. */
+    static boolean isSmall(int bytes) {
+        return bytes <= SMALL_BYTES;
+    }
+
     /** Whether it carries values from a client of this node. */
     boolean hasLocalValues() {
         Command command = writes.get(0).command();

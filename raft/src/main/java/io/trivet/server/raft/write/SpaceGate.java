@@ -1,5 +1,6 @@
 package io.trivet.server.raft.write;
 
+import io.trivet.server.raft.peer.Room;
 import io.trivet.server.raft.status.ClusterSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
@@ -15,12 +16,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses writes that add data, before they enter the leader's log, while a member has no space for them. Small locks, and
- * what else takes a little space, pass within a {@link ShortageAllowance}. Beyond it, only those writes pass that renew or delete
- * something, or that confirm a lock for which a client has waited. Thread-safe.
+ * Keeps writes that add data out of the leader's log while a member has no space for them. They have to wait while it reclaims
+ * space, and are refused during a shortage. Then small locks, and what else takes a little space, pass within a
+ * {@link ShortageAllowance}. Beyond it, only those writes pass that renew or delete something, or that confirm a lock for which a
+ * client has waited. Thread-safe.
  */
 final class SpaceGate {
     /** The most revisions that are compacted here. More would take long, and are compacted in steps elsewhere. */
@@ -49,15 +52,16 @@ final class SpaceGate {
      * Appends the commands that are allowed.
      *
      * @param append appends writes as one entry
-     * @return the outcomes of all writes, in order; {@link Outcome.OutOfSpace} for those that were refused
+     * @return the outcomes of all writes, in order; {@link Outcome.OutOfSpace} for those that were refused or
+     *     {@linkplain #hasToWait have to wait}
      */
     CompletableFuture<List<Outcome>> append(
             List<Write> writes, Function<List<Write>, CompletableFuture<List<Outcome>>> append) {
         String why = space.shortage();
         if (why.isEmpty()) {
             current.setRelease(null);
-        }
-        if (why.isEmpty() || writes.get(0).command() instanceof Command.Compact) {
+            return appendWithinRoom(writes, append);
+        } else if (writes.get(0).command() instanceof Command.Compact) {
             return append.apply(writes);
         }
         ShortageAllowance allowance =
@@ -84,6 +88,46 @@ final class SpaceGate {
             }
             return all;
         });
+    }
+
+    private CompletableFuture<List<Outcome>> appendWithinRoom(
+            List<Write> writes, Function<List<Write>, CompletableFuture<List<Outcome>>> append) {
+        BitSet waiting = new BitSet(0);
+        for (int i = 0; i < writes.size(); i++) {
+            if (!takesRoom(writes.get(i))) {
+                waiting.set(i);
+            }
+        }
+        if (waiting.isEmpty()) {
+            return append.apply(writes);
+        }
+        Outcome wait = new Outcome.OutOfSpace(store.revision(), "");
+        List<Write> passed = IntStream.range(0, writes.size())
+                .filter(i -> !waiting.get(i))
+                .mapToObj(writes::get)
+                .toList();
+        CompletableFuture<List<Outcome>> applied =
+                passed.isEmpty() ? CompletableFuture.completedFuture(List.of()) : append.apply(passed);
+        return applied.thenApply(outcomes -> {
+            List<Outcome> all = new ArrayList<>(outcomes);
+            waiting.stream().forEach(i -> all.add(i, wait));
+            return all;
+        });
+    }
+
+    /** Counts a write against the members' room. Returns false if it has to wait. */
+    private boolean takesRoom(Write write) {
+        if (!addsData(write)) {
+            return true;
+        }
+        int bytes = write.expectedBytes();
+        return space.tryTake(bytes, PendingWrite.isSmall(bytes)) || store.level() < Room.LEVEL;
+    }
+
+    /** Whether a write was kept out of the log although there is no shortage, and is to be sent again. */
+    static boolean hasToWait(Outcome outcome) {
+        return outcome instanceof Outcome.OutOfSpace refusal
+                && refusal.shortage().isEmpty();
     }
 
     /** Returns what enters the log for a write; null if it is refused. */
@@ -120,13 +164,13 @@ final class SpaceGate {
     private CompletableFuture<List<Outcome>> compact(Function<List<Write>, CompletableFuture<List<Outcome>>> append) {
         long revision = store.revision();
         long past = revision - store.compactedRevision();
-        return past == 0 || past > MAX_COMPACTED || !space.compactionFreesSpace()
+        return past == 0 || past > MAX_COMPACTED || !space.needsAllHistory()
                 ? CompletableFuture.completedFuture(List.of())
                 : append.apply(List.of(Write.ownCompaction(revision)));
     }
 
     /** Whether a write may add more than a little data. */
-    private static boolean addsData(Write write) {
+    static boolean addsData(Write write) {
         return putsData(write.command()) || isLargeLock(write.command()) || keepsRecords(write);
     }
 

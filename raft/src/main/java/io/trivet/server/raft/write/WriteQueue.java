@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * whichever node leads, in batches, when the {@link SendWindow} allows it.
  *
  * <p>No write is ever appended twice. A batch goes back to the head of the queue only if it never reached the leader,
- * or the leader has refused it because the leadership is changing. Any other failure goes to the clients. A leader's
- * own commands bypass the queue: see {@link Proposer}.
+ * or the leader has refused it because the leadership is changing. Any other failure goes to the clients. A write
+ * for which the leader has no room yet joins the {@link RoomWaits}. A leader's own commands bypass the queue: see
+ * {@link Proposer}.
  *
  * <p>Thread-safe; nothing blocks. A batch is sent on the thread that one of its writes came from, on the one that
  * completed the previous batch or reported a new leader, or on the timer's. No future completes while the lock is held.
@@ -60,6 +61,7 @@ public final class WriteQueue {
     private final BooleanSupplier mayAppend;
     private final QueueMetrics metrics;
     private final Backlog backlog;
+    private final RoomWaits roomWaits;
     private final long maxBytes;
     private final Duration leaderTimeout;
 
@@ -97,6 +99,7 @@ public final class WriteQueue {
         this.mayAppend = mayAppend;
         this.metrics = metrics;
         this.backlog = new Backlog(maxWrites, maxBytes);
+        this.roomWaits = new RoomWaits(scheduler, timer, this::add);
         this.maxBytes = maxBytes;
         this.completedAt = scheduler.nanoTime();
         this.leaderTimeout = electionTimeout.multipliedBy(ELECTIONS);
@@ -104,8 +107,7 @@ public final class WriteQueue {
 
     /** Adds a client's write; see {@code ReplicatedLog.propose}. */
     public CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
-        return add(new PendingWrite(List.of(write), outcomeBytes, deadline, false, scheduler.nanoTime()), thread)
-                .thenApply(outcomes -> outcomes.get(0));
+        return roomWaits.propose(write, outcomeBytes, deadline, thread);
     }
 
     /** Adds a client's renewal; see {@code ReplicatedLog.renew}. */
@@ -123,6 +125,10 @@ public final class WriteQueue {
     public CompletableFuture<List<Outcome>> proposeForwarded(List<Write> writes, Deadline deadline) {
         metrics.received(writes.size());
         return add(new PendingWrite(writes, 0, deadline, true, scheduler.nanoTime()), Runnable::run);
+    }
+
+    private CompletableFuture<List<Outcome>> add(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
+        return add(new PendingWrite(List.of(write), outcomeBytes, deadline, false, scheduler.nanoTime()), thread);
     }
 
     /**
@@ -442,6 +448,7 @@ public final class WriteQueue {
             removedWrites = backlog.removeIf(write -> true);
         }
         removedWrites.forEach(write -> write.outcomes.completeExceptionally(FailureException.stopping()));
+        roomWaits.stop();
     }
 
     /** Whether this node leads, as far as it knows. */

@@ -3,6 +3,7 @@ package io.trivet.server.raft.peer;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.primitives.Bytes;
 import io.trivet.server.directory.Corruption;
@@ -113,11 +114,15 @@ class PeerCodecTest {
                 new Candidacy(90, List.of("node3", "node4"), "node1 has a slow disk", true),
                 true,
                 11,
-                RootToken.ABSENT);
+                RootToken.ABSENT,
+                new Room(-1, 2, 3));
+        assertTrue(
+                hex(PeerCodec.encode(status)).endsWith("ffffffffffffffff" + "0000000000000002" + "0000000000000003"));
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
-        MemberStatus older = PeerCodec.decodeStatus(without(Long.BYTES + 1, PeerCodec.encode(status)));
+        MemberStatus older = PeerCodec.decodeStatus(without(4 * Long.BYTES + 1, PeerCodec.encode(status)));
         assertEquals(MemberStatus.UNKNOWN_SPACE, older.freeBytes(), "of 0.9.0");
         assertEquals(RootToken.UNKNOWN, older.rootToken(), "of 0.9.0");
+        assertEquals(Room.UNKNOWN, older.room(), "of 0.9.0");
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }
 

@@ -98,6 +98,31 @@ public final class Statuses {
                 rootToken);
     }
 
+    /** That of a healthy follower that reports its space. */
+    public static MemberStatus withRoom(String shortage, Room room) {
+        return new MemberStatus(
+                Role.FOLLOWER,
+                1,
+                "a",
+                1,
+                1,
+                0,
+                "",
+                1,
+                1,
+                shortage,
+                LoadingProgress.NONE,
+                Map.of(),
+                "",
+                Duration.ZERO,
+                INTACT,
+                MemberStatus.Candidacy.DEFAULT,
+                false,
+                MemberStatus.UNKNOWN_SPACE,
+                RootToken.ABSENT,
+                room);
+    }
+
     /** That of a follower that begins to load a snapshot. */
     public static MemberStatus loading(long applied, String shortage) {
         return follower(applied, shortage, new LoadingProgress(0, 100), Map.of(), "", Duration.ZERO, null);

@@ -1,6 +1,7 @@
 package io.trivet.server.raft.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
@@ -12,6 +13,7 @@ import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
+import io.trivet.server.raft.peer.Room;
 import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.peer.Statuses;
 import java.time.Duration;
@@ -27,6 +29,7 @@ class ClusterSpaceTest implements OwnCondition {
             new LeaderConnection(SystemScheduler.INSTANCE),
             ignored -> {});
     private String own = "";
+    private boolean compactionFreesSpace;
     private MemberStatus other = status("");
     private final ClusterSpace space = new ClusterSpace("n1", this, leadership);
 
@@ -41,6 +44,24 @@ class ClusterSpaceTest implements OwnCondition {
         own = "";
         other = MemberStatus.UNREACHABLE;
         assertEquals("", look(), "who does not answer has no say");
+    }
+
+    @Test
+    void when_aMemberNeedsSpace_then_itsGoalCounts() {
+        leadership.started(1);
+        other = Statuses.withRoom("", new Room(-1, 1, 7));
+        look();
+        assertEquals(7, space.compactionGoal());
+        assertEquals("n2", space.fullestMember());
+        assertTrue(space.isUsedUp());
+
+        other = status("its disk is full");
+        look();
+        assertEquals(0, space.compactionGoal(), "the history is too small to help");
+        compactionFreesSpace = true;
+        assertEquals(Room.ALL_HISTORY, space.compactionGoal(), "0.9.0 does not say how much it needs");
+        space.reset();
+        assertEquals(0, space.compactionGoal());
     }
 
     /** It takes no entries, like one that is down. */
@@ -128,7 +149,7 @@ class ClusterSpaceTest implements OwnCondition {
 
     @Override
     public boolean compactionFreesSpace() {
-        return false;
+        return compactionFreesSpace;
     }
 
     @Override

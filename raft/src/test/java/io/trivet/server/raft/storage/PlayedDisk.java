@@ -7,6 +7,7 @@ import java.io.IOException;
 public final class PlayedDisk implements LogDisk {
     public long totalBytes;
     public long freeBytes;
+    public long ownBytes;
     public Inodes inodes = Inodes.UNLIMITED;
     public boolean countsInodes = true;
 
@@ -18,6 +19,11 @@ public final class PlayedDisk implements LogDisk {
     @Override
     public long freeBytes() {
         return freeBytes;
+    }
+
+    @Override
+    public long ownBytes() {
+        return ownBytes;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 import io.trivet.server.directory.DataFiles;
 import io.trivet.server.directory.Inodes;
 import io.trivet.server.raft.peer.LoadingProgress;
+import io.trivet.server.raft.peer.Room;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
@@ -17,6 +18,7 @@ import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.Poll;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StorageSpaceTest {
     private static final long MIB = 1 << 20;
@@ -196,8 +200,81 @@ class StorageSpaceTest {
         assertFalse(space.downloadShortage(new LoadingProgress(0, 39 * MIB), 1).isEmpty());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {900, 100_000})
+    void when_historyFillsTheStore_then_writesWaitAndOnlyTheOldestGivesWay(int valueBytes) throws Exception {
+        write(5 * MIB, valueBytes, 1);
+        StorageSpace space = space(10_000 * MIB, "limits.max_store=4MiB");
+        look(space, 5000);
+        assertEquals("", space.shortage());
+        assertTrue(space.room().isUsedUp());
+        long goal = space.room().compactionGoal();
+        assertEquals(0.33, (double) goal / store.revision(), 0.08, "3.5 of a good 5 MiB stay");
+
+        apply(new Command.Compact(goal));
+        look(space, 5000);
+        assertEquals(goal, Math.max(goal, space.room().compactionGoal()), goal / 10.0, "its garbage counts as free");
+        space.monitor();
+        space.startReclaiming(damage -> {});
+        Poll.until("there is room", () -> {
+            clock.advance(Duration.ofSeconds(1));
+            return !space.room().isUsedUp();
+        });
+    }
+
+    @Test
+    void when_currentDataFillsTheStore_then_itIsShortAtOnce() throws Exception {
+        write(5 * MIB, 100_000, 1_000);
+        StorageSpace space = space(10_000 * MIB, "limits.max_store=4MiB");
+        look(space, 5000);
+        assertTrue(space.shortage().contains("limits.max_store"), space::shortage);
+        assertEquals(Room.ALL_HISTORY, space.room().compactionGoal());
+    }
+
+    @Test
+    void when_theLogTakesTheReserve_then_onlyLargeWritesWaitAndHistoryStays() throws Exception {
+        write(10 * MIB, 100_000, 1);
+        StorageSpace space = space(400 * MIB);
+        disk.ownBytes = 310 * MIB;
+        look(space, 90);
+        assertEquals("", space.shortage());
+        assertTrue(space.room().largeBytes() < 0 && space.room().smallBytes() > 0, space.room()::toString);
+        assertEquals(0, space.room().compactionGoal());
+
+        disk.ownBytes = 10 * MIB;
+        look(space, 90);
+        assertFalse(space.shortage().isEmpty(), "other files take it");
+    }
+
+    @Test
+    void when_reclaimingGainsNothingForLong_then_itIsShort() throws Exception {
+        write(0, 1, 1);
+        StorageSpace space = space(400 * MIB);
+        disk.ownBytes = 310 * MIB;
+        for (long free : new long[] {80, 90, 90}) {
+            clock.advance(ReclaimProgress.TIMEOUT.minusSeconds(1));
+            look(space, free);
+            assertEquals("", space.shortage());
+        }
+        clock.advance(Duration.ofSeconds(1));
+        look(space, 90);
+        assertFalse(space.shortage().isEmpty());
+    }
+
+    /** Raises the level, writes values that do not compress to some keys in turn, and flushes. */
+    private void write(long bytes, int valueBytes, int keys) {
+        apply(new Command.RaiseLevel(Room.LEVEL));
+        Random random = new Random(1);
+        for (int i = 0; i < bytes / valueBytes; i++) {
+            byte[] value = new byte[valueBytes];
+            random.nextBytes(value);
+            apply(new Command.Put(new byte[] {(byte) (i % keys)}, value, "", Condition.ALWAYS));
+        }
+        store.flush();
+    }
+
     private void apply(Command command) {
-        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1, command)));
+        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1, command), store.level()));
         store.apply(List.of(new Entry(store.appliedIndex() + 1, 1, data)));
     }
 

@@ -5,7 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.server.config.NodeConfig.Address;
+import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.raft.peer.ClusterStatus;
+import io.trivet.server.raft.peer.ClusterStatus.MemberView;
+import io.trivet.server.raft.peer.Room;
+import io.trivet.server.raft.peer.Statuses;
 import io.trivet.server.raft.status.ClusterSpace;
 import io.trivet.server.raft.status.OwnCondition;
 import io.trivet.statemachine.command.AccountChange;
@@ -51,6 +57,7 @@ class SpaceGateTest implements OwnCondition {
     @AutoClose
     private TestQueue node;
 
+    private ClusterSpace space;
     private SpaceGate gate;
     private String shortage = "";
     private boolean compactionFreesSpace = true;
@@ -61,7 +68,9 @@ class SpaceGateTest implements OwnCondition {
     void open(@TempDir Path folder) {
         node = new TestQueue(folder);
         node.elect(TestQueue.SELF);
-        gate = new SpaceGate(new ClusterSpace("n1", this, node.leadership), node.store);
+        space = new ClusterSpace("n1", this, node.leadership);
+        gate = new SpaceGate(space, node.store);
+        report(new Room(LARGE, LARGE, Room.ALL_HISTORY));
     }
 
     @Override
@@ -77,6 +86,42 @@ class SpaceGateTest implements OwnCondition {
     @Override
     public boolean compactionFreesSpace() {
         return compactionFreesSpace;
+    }
+
+    private void report(Room room) {
+        Address address = TestQueue.OTHER;
+        MemberView view = new MemberView(new Member("n2", address, address), false, Statuses.withRoom("", room), 0);
+        space.update(new ClusterStatus("n1", 1, 0, 2, List.of(view)));
+    }
+
+    @Test
+    void when_aMemberHasNoRoom_then_largeWritesWaitBeforeSmallOnes() {
+        Write large = TestQueue.put(1, LARGE);
+        report(new Room(-1, 1_000, 0));
+        assertFalse(SpaceGate.hasToWait(append(large)), "an older member would not send it again");
+
+        append(new Command.RaiseLevel(Room.LEVEL));
+        List<Write> mixed = List.of(large, new Write(PUT), large, new Write(DELETE));
+        assertEquals(List.of(true, false, true, false), haveToWait(mixed));
+        report(new Room(-1, -1, 0));
+        assertEquals(List.of(true, true, true, false), haveToWait(mixed));
+        report(new Room(1, 1_000, 0));
+        assertEquals(List.of(false, false, true, false), haveToWait(mixed));
+        report(new Room(1, 1_000, 0));
+        assertTrue(SpaceGate.hasToWait(append(large)), "the report may be older than the last write");
+    }
+
+    private List<Boolean> haveToWait(List<Write> writes) {
+        return append(writes).stream().map(SpaceGate::hasToWait).toList();
+    }
+
+    @Test
+    void when_theShortageIsNotForLackOfBytes_then_theHistoryStays() {
+        append(PUT);
+        report(new Room(LARGE, LARGE, 0));
+        shortage = "no inodes";
+        assertEquals(new Outcome.Deleted(2, true), append(DELETE));
+        assertEquals(0, node.store.compactedRevision());
     }
 
     @Test

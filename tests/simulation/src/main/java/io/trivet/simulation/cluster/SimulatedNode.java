@@ -46,7 +46,7 @@ public record SimulatedNode(
     private static final NodeConfig.Retention RETENTION =
             new NodeConfig.Retention(100, Duration.ofSeconds(3), Duration.ofSeconds(1));
 
-    private record Space(long freeBytes, boolean isSpaceTight) implements SpaceLeft {}
+    private record Space(long compactionGoal, String fullestMember) implements SpaceLeft {}
 
     static SimulatedNode start(SimulatedScheduler scheduler, SimulatedLog log, Store store) {
         Executor client = scheduler.thread("clients");
@@ -65,7 +65,7 @@ public record SimulatedNode(
         ReadService reads = new ReadService(access);
         WriteService writes = new WriteService(access, 1 << 20);
         ListService lists = new ListService(scheduler, access, store, 2);
-        new CompactionTask(scheduler, log, store, RETENTION, new Space(Long.MAX_VALUE, false)).start();
+        new CompactionTask(scheduler, log, store, RETENTION, new Space(0, "")).start();
         new ExpiryTask(scheduler, log, store, METRICS).start();
         WaitService waits = new WaitService(scheduler, access, reads, store, workers, LIMIT, METRICS);
         LockService locks = new LockService(scheduler, access, reads, writes, log, store, workers, LIMIT, METRICS);
