@@ -7,8 +7,11 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +21,9 @@ import org.slf4j.LoggerFactory;
  * Compacts old revisions, while keeping the configured number of revisions readable, and every state for the configured
  * time. Compaction goes through the log, so that all replicas discard the same data. Only the leader proposes it, in
  * steps: a compaction is written in one batch, together with the keys that were deleted, and other writes wait for it.
- * Every node tracks the age of its revisions, so that a new leader knows it.
+ *
+ * <p>Every node tracks the age of its revisions, so that a new leader knows it. For ages that outlast a process, the store
+ * notes its revision by the hour of the cluster's time, whenever it applies an {@link Command.Expire}.
  *
  * <p>While a member lacks space, the oldest history gives way sooner, as far as that member needs it.
  */
@@ -29,6 +34,7 @@ public final class CompactionTask implements AutoCloseable {
     /** How often the members' need for space is checked, whatever the policy's interval. Writes may be waiting for it. */
     private static final Duration SPACE_INTERVAL = Duration.ofMillis(250);
 
+    private static final Duration NOTE_INTERVAL = Duration.ofHours(1);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
     private final Scheduler scheduler;
@@ -39,6 +45,14 @@ public final class CompactionTask implements AutoCloseable {
     private final SpaceLeft space;
     private final TimerThread timer;
     private @Nullable Deadline nextWarning;
+
+    /** When the store is to note its revision again; null until this node has had that done as the leader. */
+    private volatile @Nullable Deadline nextNote;
+
+    /** What the store knew of old revisions at an applied index, so that an idle leader does not read it. */
+    private long notedOld;
+
+    private long notedIndex;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
     /** Compacts nothing until it is started. */
@@ -54,12 +68,27 @@ public final class CompactionTask implements AutoCloseable {
     }
 
     public void start() {
-        timer.every(policy.interval(), this::compact);
+        timer.every(policy.interval(), () -> {
+            noteRevision();
+            compact();
+        });
         timer.every(SPACE_INTERVAL, () -> {
             if (goalForSpace() > store.compactedRevision()) {
                 compact();
             }
         });
+    }
+
+    private void noteRevision() {
+        Deadline next = nextNote;
+        if (!log.isLeader() || policy.minAge().compareTo(NOTE_INTERVAL) <= 0 || store.level() < Level.STAMPS) {
+            nextNote = null;
+        } else if (next == null || next.hasPassed()) {
+            nextNote = Deadline.after(TIMEOUT, scheduler); // if it fails
+            Write note = new Write(new Command.Expire(List.of(), List.of()));
+            log.propose(note, Deadline.after(TIMEOUT, scheduler), Runnable::run)
+                    .thenRun(() -> nextNote = Deadline.after(NOTE_INTERVAL, scheduler));
+        }
     }
 
     /**
@@ -85,7 +114,7 @@ public final class CompactionTask implements AutoCloseable {
         if (!log.isLeader()) {
             return 0;
         }
-        long byPolicy = Math.min(revision - policy.revisions(), old);
+        long byPolicy = Math.min(revision - policy.revisions(), Math.max(old, notedOld()));
         long bySpace = goalForSpace();
         if (bySpace > Math.max(byPolicy, store.compactedRevision())) {
             warnOfShortRetention(bySpace, revision);
@@ -100,6 +129,15 @@ public final class CompactionTask implements AutoCloseable {
         Write step = Write.ownCompaction(store.view(view -> view.compactionStep(target)));
         return log.propose(step, Deadline.after(TIMEOUT, scheduler), Runnable::run)
                 .thenComposeAsync(compacted -> compactTo(target), timer);
+    }
+
+    private long notedOld() {
+        long index = store.appliedIndex();
+        if (index != notedIndex) {
+            notedOld = store.view(view -> view.revisionOlderThan(policy.minAge()));
+            notedIndex = index;
+        }
+        return notedOld;
     }
 
     private long goalForSpace() {

@@ -2,6 +2,7 @@ package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.raft.SpaceLeft;
@@ -106,6 +107,53 @@ class CompactionTaskTest {
                 log.proposed.stream()
                         .map(step -> ((Command.Compact) step).revision())
                         .toList());
+    }
+
+    @Test
+    void when_theNodeRestartsMoreOftenThanTheMinimumAge_then_revisionsStillAge() {
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        Duration year = Duration.ofDays(366);
+        run(year, Duration.ofMinutes(1));
+        for (int half = 0; half < 2; half++) {
+            run(year, year.dividedBy(2));
+            byte[] bytes = {1};
+            for (int i = 0; i < 200; i++) {
+                log.apply(List.of(new Command.Put(bytes, bytes, "", Condition.ALWAYS)));
+            }
+        }
+        assertEquals(0, store.compactedRevision());
+        run(year, Duration.ofHours(3));
+        assertEquals(5_000, store.compactedRevision(), "those of half a year ago stay");
+    }
+
+    @Test
+    void when_theMinimumAgeIsLong_then_theLeaderWritesTheTimeEachHour() {
+        log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        run(Duration.ofHours(1), Duration.ofMinutes(30));
+        assertEquals(List.of(), log.proposed);
+        run(Duration.ofDays(1), Duration.ofMinutes(150));
+        assertEquals(3, log.proposed.size());
+    }
+
+    /**
+     * Restarts the node, and lets it lead for a time. Its own clock sees only the last three hours of that: the cluster's time goes on
+     * under other leaders.
+     */
+    private void run(Duration minAge, Duration time) {
+        long now = log.now;
+        store.close();
+        openStore();
+        long minutes = Math.min(time.toMinutes(), 180);
+        log.now = now + time.minusMinutes(minutes).toMillis();
+        ManualScheduler clock = new ManualScheduler();
+        NodeConfig.Retention policy = new NodeConfig.Retention(100, minAge, Duration.ofMinutes(1));
+        try (CompactionTask retention = new CompactionTask(clock, log, store, policy, new Space(0, ""))) {
+            retention.start();
+            for (int minute = 0; minute < minutes; minute++) {
+                log.now += Duration.ofMinutes(1).toMillis();
+                clock.advance(Duration.ofMinutes(1));
+            }
+        }
     }
 
     private record Space(long compactionGoal, String fullestMember) implements SpaceLeft {}
