@@ -6,6 +6,7 @@ import io.trivet.server.archive.ArchiveException;
 import io.trivet.server.archive.replay.ChangeLog;
 import io.trivet.server.archive.replay.Points;
 import io.trivet.server.archive.replay.ReplaySession;
+import io.trivet.server.cli.options.TimeConverter;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.text.Text;

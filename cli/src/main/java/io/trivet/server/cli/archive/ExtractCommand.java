@@ -9,6 +9,7 @@ import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.FileTarget;
 import io.trivet.server.backup.Target;
+import io.trivet.server.cli.options.Times;
 import io.trivet.server.cli.systemd.ServiceMounts;
 import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.checkpoint.BackupFile;

@@ -13,6 +13,7 @@ import io.trivet.server.archive.replay.Catalog;
 import io.trivet.server.archive.replay.Gap;
 import io.trivet.server.archive.replay.Points;
 import io.trivet.server.archive.replay.TimelineChoice;
+import io.trivet.server.cli.options.Times;
 import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.text.Sizes;

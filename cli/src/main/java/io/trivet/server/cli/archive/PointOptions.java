@@ -2,6 +2,8 @@ package io.trivet.server.cli.archive;
 
 import io.trivet.server.archive.replay.ExtractionGoal;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.options.TimeConverter;
+import io.trivet.server.cli.options.Times;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.trivet.server.cli.archive;
+package io.trivet.server.cli.options;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

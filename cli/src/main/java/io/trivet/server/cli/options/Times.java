@@ -1,4 +1,4 @@
-package io.trivet.server.cli.archive;
+package io.trivet.server.cli.options;
 
 import io.trivet.server.config.Quantity;
 import io.trivet.server.text.Durations;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses times as people type them. It never guesses a time zone, or the order of day and month. */
-final class Times {
+public final class Times {
     private static final String CLOCK =
             "(?<hour>\\d{1,2}):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d+))?)?(?: ?(?<half>[ap]m)\\b)?";
     private static final String ZONE = "(?: ?(?<zone>[a-z+-].*?))??";
@@ -98,7 +98,7 @@ final class Times {
     }
 
     /** Whether a valid time is relative to now, such as {@code 10m ago}. */
-    static boolean isRelative(String typed) {
+    public static boolean isRelative(String typed) {
         return AGO.matcher(tidied(typed)).matches();
     }
 
@@ -137,7 +137,7 @@ final class Times {
         } else if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
             return "has no time of day and no zone; write '" + text + " 00:00 UTC', for example";
         } else if (text.matches("(?i)now|latest")) {
-            return "is later than any archive; extract takes --latest for its end";
+            return "is no time in the past; for the end of an archive, extract takes --latest";
         } else if (text.matches("@?\\d{9,}")) {
             return "is no time; seconds since 1970 are written as @1767189900";
         }
@@ -228,7 +228,7 @@ final class Times {
     }
 
     /** Formats how long ago a time was, such as {@code 3m 20s ago}. */
-    static String age(Instant time, Instant now) {
+    public static String age(Instant time, Instant now) {
         return Durations.format(Duration.between(time, now).abs())
                 + (time.isAfter(now) ? " ahead of this machine's clock" : " ago");
     }
