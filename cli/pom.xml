@@ -41,6 +41,10 @@
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+    </dependency>
     <!-- What is provided goes to lib/s3, which bin/trivet adds for the command archive alone. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

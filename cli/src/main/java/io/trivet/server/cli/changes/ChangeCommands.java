@@ -9,6 +9,10 @@ public final class ChangeCommands {
 
     /** Creates the commands, in the order in which they are added to the command line. */
     public static List<Object> of(Terminal terminal) {
-        return List.of();
+        return List.of(
+                new ApplyCommand(terminal),
+                new DiffCommand(terminal),
+                new RollbackCommand(terminal),
+                new HistoryCommand(terminal));
     }
 }

@@ -47,7 +47,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive, 
     }
 
     /** Writes a value. Control characters are escaped on a terminal; other output gets the raw bytes. */
-    void writeValue(byte[] value) throws IOException {
+    public void writeValue(byte[] value) throws IOException {
         if (!isInteractive) {
             out.write(value);
             return;
@@ -60,7 +60,7 @@ public record Terminal(InputStream in, OutputStream out, boolean isInteractive, 
     }
 
     /** Formats a value as part of a line. On a terminal, a long one is truncated. */
-    String shortLine(byte[] value) {
+    public String shortLine(byte[] value) {
         String text = Text.line(Keys.of(value));
         return isInteractive && text.codePointCount(0, text.length()) > MAX_WIDTH
                 ? text.substring(0, text.offsetByCodePoints(0, MAX_WIDTH)) + "…"

@@ -1,0 +1,44 @@
+package io.trivet.server.cli.changes;
+
+import io.trivet.client.TrivetClient;
+import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.failure.ExitCode;
+import java.io.IOException;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code trivet rollback}. */
+@Command(
+        name = "rollback",
+        description = {
+            "Returns a prefix to a past state, in one transaction and as a new revision.",
+            "Deletes the keys that were added since. Leaves locks and records that expire alone.",
+            WritingCommand.CONFLICT_HELP
+        },
+        footer = {"", "Example: rollback shop/ --at '1h ago' --dry-run"})
+final class RollbackCommand extends WritingCommand {
+    @Parameters(paramLabel = "PREFIX", description = PREFIX_HELP)
+    private String given = "";
+
+    @ArgGroup(multiplicity = "1")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Moment moment;
+
+    RollbackCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    ExitCode perform(TrivetClient client) throws IOException {
+        String prefix = checked(given);
+        Listing past = new Listing(client, prefix, moment::addTo);
+        if (moment.isTime()) { // '1h ago' may be another state when the command is run again
+            warn("that time is --revision " + past.revision());
+        }
+        Listing current = new Listing(client, prefix);
+        Plan plan = new Plan();
+        compare(prefix, current, past, plan::add);
+        return commit(client, prefix, current, plan);
+    }
+}
