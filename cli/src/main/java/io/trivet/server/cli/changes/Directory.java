@@ -28,6 +28,9 @@ final class Directory implements Iterable<Entry> {
     private static final String BYTES_TYPE = "application/octet-stream";
     private static final Path GIT = Path.of(".git");
 
+    /** Where {@code trivet mirror} keeps its state. Its files may be edited and applied. */
+    private static final Path MIRROR_STATE = Path.of(".trivet-mirror");
+
     private final Path top;
     private final String prefix;
     private final int topLength;
@@ -142,6 +145,7 @@ final class Directory implements Iterable<Entry> {
         private boolean isSkipped(Path path) {
             return !path.equals(top)
                     && (path.endsWith(GIT)
+                            || path.endsWith(MIRROR_STATE)
                             || (String.valueOf(path.getFileName()).startsWith("..")
                                     && Files.isSymbolicLink(path.resolveSibling("..data"))));
         }

@@ -56,7 +56,16 @@ class DirectoryTest {
     void when_filesAreRead_then_theyAreInTheOrderOfTheirKeysBytes_andGitsOwnAreSkipped() throws IOException {
         for (String name : List.of(
                 "%F0%9F%98%80",
-                "%EF%BC%A1", "a/b", "a.b", "%5B%2541+%5D", ".gitignore", "..x", ".git/config", "a/.git", "c/.git/d")) {
+                "%EF%BC%A1",
+                "a/b",
+                "a.b",
+                "%5B%2541+%5D",
+                ".gitignore",
+                "..x",
+                ".git/config",
+                "a/.git",
+                "c/.git/d",
+                ".trivet-mirror/lock")) {
             write(name, "");
         }
 
