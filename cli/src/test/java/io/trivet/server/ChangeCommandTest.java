@@ -27,7 +27,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpResponse;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
@@ -215,6 +214,7 @@ class ChangeCommandTest {
         }
         apply().fails(9, "limits.max_transaction");
         write("a", "");
+        write("b", "");
         write("k".repeat(128), "");
         apply().fails(9, "kkk has", "limits.max_key");
         assertEquals(List.of(), records());
@@ -233,12 +233,12 @@ class ChangeCommandTest {
                 boolean responds = body.isEmpty() || beforeTransaction.getAsBoolean();
                 String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
                 String path = exchange.getRequestURI().toString();
-                HttpResponse<String> response = body.isEmpty()
-                        ? node.send("GET", path, null)
-                        : node.send("POST", path, body, "Idempotency-Key", key);
+                String response = body.isEmpty()
+                        ? node.send("GET", path, null).body()
+                        : client.transact(body.getBytes(UTF_8), options -> options.idempotencyKey(key));
                 if (responds) {
-                    exchange.sendResponseHeaders(response.statusCode(), 0);
-                    exchange.getResponseBody().write(response.body().getBytes(UTF_8));
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().write(response.getBytes(UTF_8));
                 }
             }
         });
