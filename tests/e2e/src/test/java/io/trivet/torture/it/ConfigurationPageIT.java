@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/configuration.md: each prints what stands there, apart from times. */
+/** Runs the commands of docs/configuration.md: each prints what stands there, apart from times and IDs. */
 @Tag("gate:tools")
 class ConfigurationPageIT {
     private static final Path ROOT = ProjectRoot.find().directory();
@@ -67,8 +67,7 @@ class ConfigurationPageIT {
         } else if (command.startsWith("cat ")) { // the mirror follows a moment later
             Poll.until(() -> run(command).output().equals(expected));
         } else {
-            assertEquals(
-                    withoutTimes(expected), withoutTimes(run(command).checked().output()), command);
+            assertEquals(masked(expected), masked(run(command).checked().output()), command);
         }
     }
 
@@ -84,7 +83,7 @@ class ConfigurationPageIT {
         return Files.writeString(home.resolve(name), text).toString();
     }
 
-    private static String withoutTimes(String text) {
-        return text.replaceAll("(?m)^\\d{4}-\\S+Z", "TIME");
+    private static String masked(String text) {
+        return text.replaceAll("(?m)^\\d{4}-\\S+Z|\\b[0-9a-f]{16}\\b", "…");
     }
 }
