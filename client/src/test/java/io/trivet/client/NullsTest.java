@@ -169,7 +169,9 @@ class NullsTest {
                 return sample;
             }
         }
-        if (type.isPrimitive() || type == Integer.class) {
+        if (type == Long.class) {
+            return 0L;
+        } else if (type.isPrimitive() || type == Integer.class) {
             return Array.get(Array.newInstance(type.isPrimitive() ? type : int.class, 1), 0);
         } else if (type.isArray()) {
             return Array.newInstance(type.componentType(), 0);

@@ -302,9 +302,9 @@ class LargeDeletionTest {
 
     @Test
     void when_aPlanIsStored_then_itsBytesAreTheAgreedOnes() {
-        LargeDeletion plan = new LargeDeletion(List.of(new LargeDeletion.Part(key("a"), key("b"), 2, 3)));
+        LargeDeletion plan = new LargeDeletion(List.of(new LargeDeletion.Part(key("a"), key("b"), 2, 3)), "");
         assertEquals(
-                "01" + "00000001" + "0000000161" + "0000000162" + "00000002" + "00000003",
+                "01" + "00000001" + "0000000161" + "0000000162" + "00000002" + "00000003" + "00000000",
                 HexFormat.of().formatHex(plan.encode()));
     }
 

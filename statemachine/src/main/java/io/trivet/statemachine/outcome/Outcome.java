@@ -221,7 +221,7 @@ public sealed interface Outcome {
      * The leader did not let the command into the log, as a member has no disk space for more data. No replica sees this.
      *
      * @param revision the leader's revision
-     * @param shortage says which member, why, and how to fix it
+     * @param shortage says which member, why, and how to fix it; empty if the write only has to wait for room, and is sent again
      */
     record OutOfSpace(long revision, String shortage) implements Outcome {}
 }
