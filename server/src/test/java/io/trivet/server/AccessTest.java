@@ -47,6 +47,10 @@ class AccessTest {
         call("PUT /v1/kv/{key}", "write", "/v1/kv/$t", "v");
         call("DELETE /v1/kv/{key}", "write", "/v1/kv/$gone", "");
         call("GET /v1/usage", "read something", "/v1/usage?prefix=$", "");
+        call("GET /v1/history", "read", "/v1/history?prefix=$", "");
+        call("GET /v1/quotas", "read something", "/v1/quotas", "");
+        call("PUT /v1/quotas", "admin", "/v1/quotas?prefix=none/", "{'max_keys':1}");
+        call("DELETE /v1/quotas", "admin", "/v1/quotas?prefix=none/", "");
         call("GET /v1/leases", "read everything", "/v1/leases", "");
         call("POST /v1/leases", "write something", "/v1/leases", "{'ttl':'10s'}");
         call("GET /v1/leases/{key}", "read", "/v1/leases/LEASE", "");

@@ -314,6 +314,7 @@ class AuditTest {
         "/v1/kv?start=r3&end=r4, '\"start\":\"r3\",\"end\":\"r4\"'",
         "/v1/watch?prefix=r5&until=now, \"prefix\":\"r5\"",
         "/v1/usage?prefix=r6, \"prefix\":\"r6\"",
+        "/v1/history?key=r7, \"key\":\"r7\"",
     })
     void when_readsAreWanted_then_eachHasLine(String path, String subject) throws Exception {
         curious.send("GET", path, null);

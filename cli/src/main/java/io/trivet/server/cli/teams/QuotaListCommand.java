@@ -3,7 +3,7 @@ package io.trivet.server.cli.teams;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.failure.ExitCode;
-import io.trivet.server.http.v1.UsageHandler;
+import io.trivet.server.http.message.QuotaJson;
 import io.trivet.statemachine.quota.Quota;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +25,7 @@ final class QuotaListCommand extends AdminCommand {
         List<Quota> quotas = client.quotas().stream().map(Quotas::of).toList();
         if (isJson) {
             for (Quota quota : quotas) {
-                terminal.printJson(UsageHandler.json(quota));
+                terminal.printJson(QuotaJson.of(quota));
             }
         } else {
             terminal.println(Quotas.table(quotas));

@@ -6,7 +6,7 @@ import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.ValueType;
 import io.trivet.server.failure.ExitCode;
-import io.trivet.server.http.v1.UsageHandler;
+import io.trivet.server.http.message.QuotaJson;
 import io.trivet.statemachine.quota.Quota;
 import java.io.IOException;
 import java.util.List;
@@ -68,7 +68,7 @@ final class QuotaSetCommand extends AdminCommand {
                     + " already exceeds this quota. Nothing is deleted, but writes that add to the excess get 507");
         }
         if (isJson) {
-            terminal.printJson(UsageHandler.json(quota));
+            terminal.printJson(QuotaJson.of(quota));
         } else {
             terminal.println(Quotas.table(List.of(quota)));
         }

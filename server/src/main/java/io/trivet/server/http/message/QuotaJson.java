@@ -1,9 +1,8 @@
 package io.trivet.server.http.message;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.quota.Quota;
-import java.io.IOException;
 import java.util.Set;
 
 /** Quotas in JSON. A limit that a quota lacks has no field. */
@@ -31,17 +30,15 @@ public final class QuotaJson {
         return limits;
     }
 
-    public static void write(JsonGenerator json, Quota quota) throws IOException {
-        json.writeStartObject();
-        RecordJson.write(json, "prefix", quota.prefix());
+    public static ObjectNode of(Quota quota) {
+        ObjectNode json = Json.object();
+        RecordJson.put(json, "prefix", quota.prefix());
         if (quota.maxBytes() != Quota.UNLIMITED) {
-            json.writeNumberField(MAX_BYTES, quota.maxBytes());
+            json.put(MAX_BYTES, quota.maxBytes());
         }
         if (quota.maxKeys() != Quota.UNLIMITED) {
-            json.writeNumberField(MAX_KEYS, quota.maxKeys());
+            json.put(MAX_KEYS, quota.maxKeys());
         }
-        json.writeNumberField("bytes", quota.bytes());
-        json.writeNumberField("keys", quota.keys());
-        json.writeEndObject();
+        return json.put("bytes", quota.bytes()).put("keys", quota.keys());
     }
 }

@@ -1,8 +1,11 @@
 package io.trivet.server.http.v1;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.http.access.ClientWrites;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Idempotency;
+import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.QuotaJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -12,7 +15,6 @@ import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.outcome.Outcome;
-import io.trivet.statemachine.quota.Quota;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,20 +39,16 @@ public final class QuotaHandler {
     public CompletableFuture<Response> list(Request request) {
         List<KeyRange> readable = KeyRange.union(LockListHandler.readable(request.authorization()));
         ReadOptions options = request.readOptions();
-        return lists.view(options, request.executor(), StoreView::quotas)
-                .thenApply(read -> Response.json(
-                        200, KvHandler.readHeaders(read.revision(), options.consistency(), read.staleness()), json -> {
-                            json.writeStartObject();
-                            json.writeArrayFieldStart("quotas");
-                            for (Quota quota : read.result()) {
-                                KeyRange keys = KeyRange.ofPrefix(quota.prefix());
-                                if (readable.stream().anyMatch(range -> range.contains(keys))) {
-                                    QuotaJson.write(json, quota);
-                                }
-                            }
-                            json.writeEndArray();
-                            json.writeEndObject();
-                        }));
+        return lists.view(options, request.executor(), StoreView::quotas).thenApply(read -> {
+            ObjectNode json = Json.object();
+            ArrayNode quotas = json.putArray("quotas");
+            read.result().stream()
+                    .filter(quota ->
+                            readable.stream().anyMatch(range -> range.contains(KeyRange.ofPrefix(quota.prefix()))))
+                    .forEach(quota -> quotas.add(QuotaJson.of(quota)));
+            return Response.json(
+                    200, KvHandler.readHeaders(read.revision(), options.consistency(), read.staleness()), json);
+        });
     }
 
     public CompletableFuture<Response> set(Request request) {
@@ -58,7 +56,7 @@ public final class QuotaHandler {
                 .thenApply(result -> {
                     Map<String, String> headers = new LinkedHashMap<>();
                     Outcome.QuotaWritten written = (Outcome.QuotaWritten) Idempotency.requireDone(result, headers);
-                    return Response.json(200, headers, json -> QuotaJson.write(json, written.quota()));
+                    return Response.json(200, headers, QuotaJson.of(written.quota()));
                 });
     }
 

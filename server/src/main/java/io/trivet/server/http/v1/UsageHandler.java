@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Parameters;
+import io.trivet.server.http.message.QuotaJson;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.usage.UsageReport;
 import io.trivet.server.service.usage.UsageService;
-import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.usage.Usage;
 import io.trivet.statemachine.usage.UsageQuery;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class UsageHandler {
             put(record, key.size());
         }
         ArrayNode quotas = json.putArray("quotas");
-        report.quotas().forEach(quota -> quotas.add(json(quota)));
+        report.quotas().forEach(quota -> quotas.add(QuotaJson.of(quota)));
         json.put("history_revision", usage.historyRevision());
         UsageReport.Retention retention = report.retention();
         if (retention != null) {
@@ -68,19 +68,6 @@ public final class UsageHandler {
             json.putObject("files").put("bytes", files.bytes()).put("max_bytes", files.maxBytes());
         }
         return json;
-    }
-
-    /** A quota, without the limits that it lacks. */
-    public static ObjectNode json(Quota quota) {
-        ObjectNode json = Json.object();
-        RecordJson.put(json, "prefix", quota.prefix());
-        if (quota.maxBytes() != Quota.UNLIMITED) {
-            json.put("max_bytes", quota.maxBytes());
-        }
-        if (quota.maxKeys() != Quota.UNLIMITED) {
-            json.put("max_keys", quota.maxKeys());
-        }
-        return json.put("bytes", quota.bytes()).put("keys", quota.keys());
     }
 
     private static void put(ObjectNode json, Usage.Prefix prefix) {
