@@ -359,14 +359,14 @@ class AccessTest {
                         .statusCode());
     }
 
-    /** What a write did is told to nobody else. */
+    /** Only a token that may make a write learns what it did. */
     @Test
-    void when_writeIsRepeatedBySomebodyElse_then_itIsRefused() {
+    void when_writeIsRepeatedWithAnotherToken_then_itNeedsItsPermission() {
         String[] once = {"Idempotency-Key", "replayed"};
         assertEquals(201, send(ROOT, "PUT", "/v1/kv/out/once", "v", once).statusCode());
         requireForbidden(send(TOKENS.get("write"), "PUT", "/v1/kv/out/once", "v", once));
         assertEquals(
-                422,
+                201,
                 send(TOKENS.get("write everything"), "PUT", "/v1/kv/out/once", "v", once)
                         .statusCode());
         HttpResponse<String> replayed = send(ROOT, "PUT", "/v1/kv/out/once", "v", once);

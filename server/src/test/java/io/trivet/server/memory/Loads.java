@@ -120,6 +120,7 @@ final class Loads {
         add("long keys", http("DELETE /v1/kv", "/v1/kv?start=a" + KEY + "&end=a" + KEY + "z"));
         for (String prefix : List.of("big/", "long/", "many/")) {
             add("page of " + prefix, http("GET /v1/kv", "/v1/kv?limit=1000&prefix=" + prefix));
+            add("page of " + prefix, http("GET /v1/history", "/v1/history?limit=1000&prefix=" + prefix));
             add(
                     "all of " + prefix,
                     http("GET /v1/kv", "/v1/kv?prefix=" + prefix).header("accept", LINES));
@@ -129,6 +130,9 @@ final class Loads {
         add("long values", transaction(each(5, ",", "{'op':'put','key':'t@','value':'" + VALUE + "'}")));
         add("long response", transaction("{'op':'put','key':'t','value':''},{'op':'list','prefix':'many/1/'}"));
         add("long keys", http("GET /v1/usage", "/v1/usage?prefix=long/&limit=200"));
+        add("", http("PUT /v1/quotas", "/v1/quotas?prefix=quota/", "{'max_keys':1}"));
+        add("", http("GET /v1/quotas"));
+        add("", http("DELETE /v1/quotas", "/v1/quotas?prefix=none/").refused());
     }
 
     private static Load transaction(String operations) {

@@ -8,6 +8,7 @@ import io.trivet.server.config.MemoryBudget;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.DataFiles;
+import io.trivet.server.raft.pace.Pace;
 import io.trivet.server.raft.peer.PeerIds;
 import io.trivet.server.raft.snapshot.Snapshots;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ final class JRaftOptions {
      * How many messages with entries, of 512 KiB at most, may be in flight to a member. If a member is behind, the
      * leader reads that many from its log at once, whether or not the connection can take them.
      */
-    private static final int MAX_IN_FLIGHT_MESSAGES = 16;
+    private static final int MAX_IN_FLIGHT_MESSAGES = Pace.PER_ROUND_TRIP;
 
     /**
      * JRaft waits for each member's connection while it holds its lock. If connecting takes longer, the connection is

@@ -31,8 +31,8 @@ public final class Pace {
     /** A wait of the latency divided by this number pays too, if it saves a call the wait for another sync. */
     private static final int CLOSE_DIVISOR = 12;
 
-    /** The most batches per round trip under pressure. JRaft has as many messages in flight to a member. */
-    private static final int PER_ROUND_TRIP = 16;
+    /** The most batches per round trip under pressure. */
+    public static final int PER_ROUND_TRIP = 16;
 
     /** What the batches become. */
     public enum Path {

@@ -44,7 +44,7 @@ class TransactionListsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {'then':[        | {}, | at most 30 comparisons and operations
+            {'then':[        | {}, | at most 30 comparisons or operations
             {'then':[        | 0,  | then[0] must be an object
             {'then':[{'op':[ | {}, | then[0] has too many fields or elements
             {'then':[{'op':  | [   | nesting depth
