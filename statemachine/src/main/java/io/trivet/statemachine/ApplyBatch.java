@@ -197,7 +197,9 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         TokenVersion allowing = write.token();
         isByRoot = TokenVersion.ROOT.equals(allowing);
         token = isByRoot ? null : allowing;
-        author = allowing == null || write.command() instanceof Command.Migrate ? "" : tokens.author(allowing);
+        author = allowing == null || level < Level.STAMPS || write.command() instanceof Command.Migrate
+                ? ""
+                : tokens.author(allowing);
         return tokens.allow(write, leases.time());
     }
 

@@ -24,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param author of the revision, whose first change may be in a later step
  */
 record LargeDeletion(List<Part> parts, String author) {
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
+
+    /** The format version of plans without an author, as all are before {@link Level#STAMPS}. */
+    private static final int WITHOUT_AUTHOR = 1;
+
     private static final int PART_BYTES = 4 * Integer.BYTES;
 
     /**
@@ -41,24 +45,23 @@ record LargeDeletion(List<Part> parts, String author) {
             return null;
         }
         ByteReader in = new ByteReader(row, "the plan of a large deletion");
-        in.version(VERSION);
+        int version = in.version(VERSION);
         List<Part> parts = in.list(PART_BYTES, one -> new Part(one.bytes(), one.bytes(), one.size(), one.size()));
-        String author = in.text();
+        String author = version == WITHOUT_AUTHOR ? "" : in.text();
         in.end();
         return new LargeDeletion(parts, author);
     }
 
     byte[] encode() {
-        return new ByteWriter(PART_BYTES * (1 + parts.size()))
-                .unsignedByte(VERSION)
+        ByteWriter plan = new ByteWriter(PART_BYTES * (1 + parts.size()))
+                .unsignedByte(author.isEmpty() ? WITHOUT_AUTHOR : VERSION)
                 .list(
                         parts,
                         (part, out) -> out.bytes(part.first())
                                 .bytes(part.last())
                                 .count(part.ordinal())
-                                .count(part.records()))
-                .text(author)
-                .toBytes();
+                                .count(part.records()));
+        return (author.isEmpty() ? plan : plan.text(author)).toBytes();
     }
 
     /** Writes all steps that are left. The entry must be {@linkplain ApplyBatch#advance marked as applied}. */

@@ -1,8 +1,10 @@
 package io.trivet.statemachine;
 
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
+import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.outcome.Outcome;
@@ -38,8 +40,13 @@ final class Locking {
         return row != null && Version.of(row).createRevision() == fencingToken;
     }
 
+    /** Whether the deletion of a key would hand it over to a waiter. */
     boolean hasWaiters(byte[] key) {
-        return waiters.hasQueue(key);
+        return waiters.hasNext(key, time(), this::isCurrent);
+    }
+
+    private boolean isCurrent(TokenVersion token) {
+        return batch.tokens().isCurrent(token, time());
     }
 
     Outcome lock(Command.Lock lock) {
@@ -53,12 +60,10 @@ final class Locking {
         }
         Holder holder = RecordCodec.decodeWithoutValue(row).holder();
         if (holder != null && Arrays.equals(holder.ticket(), request.ticket())) {
-            LockRequest queued = waiters.find(lock.key(), request.ticket());
-            if (queued != null && RecordCodec.size(lock.key(), row) < lock.key().length + queued.value().length) {
-                return takeWithValue(lock, row, queued);
-            }
             waiters.remove(batch.batch(), lock.key(), request.ticket()); // if it was handed over
-            return setExpiry(lock.key(), batch.record(row), request.lifetime(), request.ttl());
+            return lacksValue(lock, row)
+                    ? takeWithValue(lock.key(), request)
+                    : setExpiry(lock.key(), batch.record(row), request.lifetime(), request.ttl());
         } else if (lock.waits()) {
             return waiters.add(batch.batch(), lock.key(), request, batch.token(), time())
                     ? new Outcome.LockQueued(batch.state().revision())
@@ -68,15 +73,22 @@ final class Locking {
         return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(batch.record(row)));
     }
 
-    /** Releases a lock that was handed over without its value. If that fits by now, the request keeps its place, and gets it again. */
-    private Outcome takeWithValue(Command.Lock lock, byte[] row, LockRequest queued) {
-        byte[] whole = RecordCodec.encode(batch.created(1, queued.contentType(), queued.value()));
-        Outcome refusal = batch.overQuota(batch.growth(List.of(new KeyDraft(lock.key(), row, whole))));
-        if (refusal != null) {
-            waiters.remove(batch.batch(), lock.key(), queued.ticket());
+    /** Whether {@link #handOver} has left out the request's value, and no put has replaced the record since. */
+    private boolean lacksValue(Command.Lock lock, byte[] row) {
+        return batch.level() >= Level.QUOTAS
+                && lock.request().value().length > 0
+                && RecordCodec.size(lock.key(), row) == lock.key().length
+                && Version.of(row).number() == 1;
+    }
+
+    /** Writes the value of a lock that was handed over without it. Releases the lock if the value still exceeds a quota. */
+    private Outcome takeWithValue(byte[] key, LockRequest request) {
+        if (batch.put(key, request.contentType(), request.value()) instanceof Outcome.OverQuota refusal) {
+            batch.delete(key);
+            return new Outcome.OverQuota(batch.state().revision(), refusal.quota());
         }
-        batch.delete(lock.key());
-        return refusal != null ? refusal : lock(lock);
+        KeyRecord record = batch.record(Objects.requireNonNull(batch.currentRow(key)));
+        return setExpiry(key, record, request.lifetime(), request.ttl());
     }
 
     private Outcome grant(byte[] key, LockRequest request) {
@@ -107,11 +119,10 @@ final class Locking {
 
     /**
      * Hands a lock to the next waiter, at the revision that deletes its record. The grant is provisional until the
-     * waiter asks again. A deletion cannot be refused, so a value that exceeds a quota is left out, and the waiter is refused when it asks.
+     * waiter asks again. A deletion cannot be refused, so a value that exceeds a quota is left out until then.
      */
     void handOver(KeyDraft deleted, long revision, Growth growth) {
-        LockWaiters.Next next = waiters.next(
-                batch.batch(), deleted.key, time(), token -> batch.tokens().isCurrent(token, time()));
+        LockWaiters.Next next = waiters.next(batch.batch(), deleted.key, time(), this::isCurrent);
         if (next != null) {
             byte[] row = provisional(next, revision, next.request().value());
             boolean fits = growth.tryReplace(deleted.key, Objects.requireNonNull(deleted.before), row);

@@ -144,7 +144,9 @@ public final class Tokens {
     public String author(TokenVersion version) {
         Token token = tokens.get(version.id());
         String name = token == null || token.name().isEmpty() ? version.id() : token.name();
-        return name.length() > MAX_AUTHOR ? name.substring(0, MAX_AUTHOR) : name;
+        return name.codePointCount(0, name.length()) > MAX_AUTHOR
+                ? name.substring(0, name.offsetByCodePoints(0, MAX_AUTHOR))
+                : name;
     }
 
     /** Whether a token is unchanged since a permission was checked, and has not expired. */

@@ -137,15 +137,9 @@ public final class LockWaiters {
         return waiters.get();
     }
 
-    /** Whether a lock has a queue. */
-    public boolean hasQueue(byte[] key) {
-        return count() > 0 && !queue(key).isEmpty();
-    }
-
-    /** The request that has a place in a lock's queue with this ticket; null if there is none. */
-    public @Nullable LockRequest find(byte[] key, byte[] ticket) {
-        Waiter waiter = queue(key).get(new KeyBytes(ticket));
-        return waiter == null ? null : waiter.request;
+    /** Whether {@link #next} would find a holder for a lock. */
+    public boolean hasNext(byte[] key, ClusterTime time, Predicate<TokenVersion> isCurrent) {
+        return count() > 0 && queue(key).values().stream().anyMatch(waiter -> waiter.isEligible(time, isCurrent));
     }
 
     private Map<KeyBytes, Waiter> queue(byte[] key) {

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the revision that the store had at a time, from the {@link Stamp}s of its revisions. It decides nothing in the store.
  *
  * <p>Stamps ascend, except where a leader's wall clock was set back, or was behind that of the leader before. Each such step has a row
- * in {@code meta}, so a binary search between two steps is exact, and other writes pay for no index. Of the revisions that these
- * searches find, the one with the latest stamp is the result. So a clock that was far off for a while misplaces only its own revisions.
+ * in {@code meta}, so a binary search between two steps is exact, and other writes pay for no index. The revisions after a
+ * step count as no earlier than the one before it, unless that one is still to come at the time in question. So a clock that was far off
+ * for a while misplaces only its own revisions, and a time after all stamps has the newest revision.
  *
  * <p>Stateless. The rows exist from {@link Level#STAMPS} on.
  */
@@ -65,7 +66,7 @@ public final class RevisionTimes {
         }
     }
 
-    /** The revision with the latest time that is not after this one; empty if that time is before the {@link #oldest} moment. */
+    /** The revision that the store had at a time; empty if that time is before the {@link #oldest} moment. */
     public static OptionalLong revisionAt(View view, long millis) {
         Moment best = oldest(view);
         if (best == null || millis < best.millis()) {
@@ -84,7 +85,8 @@ public final class RevisionTimes {
         return OptionalLong.of(search(view, after, newest, millis, best).revision());
     }
 
-    /** Searches the revisions after one, up to another, whose stamps ascend. Returns {@code best} unless it finds one as late. */
+    /** Searches the revisions after one, up to another, whose stamps ascend. Returns {@code best} unless it finds one as late, or
+     * these revisions follow it directly. */
     private static Moment search(View view, long after, long last, long millis, Moment best) {
         Moment found = best;
         long low = after + 1;
@@ -95,7 +97,9 @@ public final class RevisionTimes {
                 high = next - 1;
             } else {
                 low = next + 1;
-                found = moment.millis() >= found.millis() ? moment : found;
+                if (best.revision() == after || moment.millis() >= best.millis()) {
+                    found = new Moment(next, Math.max(best.millis(), moment.millis()));
+                }
             }
         }
         return found;
