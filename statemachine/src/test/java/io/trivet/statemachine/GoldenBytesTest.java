@@ -13,6 +13,7 @@ import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Comparison.Relation;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.CopiedRecord;
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.ExpiryTime;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
@@ -39,23 +40,29 @@ import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.ClusterTime;
+import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.Stamp;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Pins every byte that is stored or sent. A change here is a change of format: old bytes must stay readable. */
 class GoldenBytesTest {
@@ -485,6 +492,72 @@ class GoldenBytesTest {
                         new OperationResult.Nested(true, List.of(new OperationResult.Put(true))))));
         assertEquals(results, Rows.hex(OutcomeCodec.encode(outcomes)));
         assertEquals(results, Rows.hex(OutcomeCodec.encode(OutcomeCodec.decode(ByteBuffer.wrap(hex(results))))));
+    }
+
+    @Test
+    void when_quotasAreEncoded_then_bytesAreGolden() {
+        requireTimed("06", "34" + PUT_KEY + number(9) + number(2), new Command.SetQuota(KEY, 9, 2));
+        requireTimed("06", "34" + "00000000" + number(Long.MAX_VALUE).repeat(2), Command.SetQuota.removal(new byte[0]));
+        Quota quota = new Quota(KEY, 9, 2, 7, 1);
+        String bytes = number(5) + PUT_KEY + "01" + number(9) + number(2) + number(7) + number(1);
+        String outcomes = "01" + "14" + bytes + "15" + bytes;
+        assertEquals(
+                outcomes,
+                Rows.hex(OutcomeCodec.encode(
+                        List.of(new Outcome.QuotaWritten(5, quota), new Outcome.OverQuota(5, quota)))));
+        assertEquals(outcomes, Rows.hex(OutcomeCodec.encode(OutcomeCodec.decode(ByteBuffer.wrap(hex(outcomes))))));
+    }
+
+    @Test
+    void when_aCountIsCompared_then_bytesAreGolden() {
+        List<Comparison> compare = List.of(
+                new Comparison.CountIs(KeyRange.ofKey(KEY), Relation.EQUAL, 1),
+                new Comparison.CountIs(new KeyRange(KEY, null), Relation.LESS, 9));
+        requireTimed(
+                "06",
+                "06" + "00000002" + "06" + PUT_KEY + "00" + number(1) + "04" + "00" + "06" + PUT_KEY + "02" + number(9)
+                        + "00000000" + "00000000",
+                new Command.Transaction(compare, List.of(), List.of()));
+    }
+
+    @Test
+    void when_anIdempotencyKeyHasAToken_then_bytesAreGolden() {
+        IdempotencyKey key =
+                IdempotencyKey.ofToken(KEY, hex("aa".repeat(32)), hex("bb".repeat(32)), hex("cc".repeat(32)));
+        requireTimed(
+                "06",
+                "07" + PUT_KEY + "00000038" + "aa".repeat(32) + "bb".repeat(16) + "cc".repeat(8) + "0a" + number(5),
+                new Write(new Command.RenewLease(5), null, key, null));
+    }
+
+    @Test
+    void when_aChangeHasAStamp_then_bytesAreGolden() {
+        Stamp stamp = new Stamp(9, "n");
+        String bytes = "03" + "01" + PUT_KEY + "00000000" + number(9) + "00000001" + "6e";
+        assertEquals(bytes, Rows.hex(new Change(Change.Kind.PUT, KEY, null, stamp).encode()));
+        assertEquals(stamp, Change.decode(hex(bytes)).stamp());
+        requireOnlyWhole(hex(bytes), Change::decode);
+    }
+
+    @Test
+    void when_quotasAndTimesAreStored_then_bytesAreGolden(@TempDir Path folder) {
+        try (Store store = Store.open(folder.resolve("store"), "test", Rows.SMALL)) {
+            List<Command> commands = List.of(
+                    new Command.RaiseLevel(11),
+                    new Command.SetQuota(KEY, 9, 2),
+                    put(Condition.ALWAYS),
+                    new Command.Expire(List.of(), List.of()));
+            for (Command command : commands) {
+                long index = store.appliedIndex() + 1;
+                Proposal proposal = new Proposal(index == 4 ? 8 : 9, 1, List.of(new Write(command)));
+                store.apply(List.of(new Entry(index, 1, ByteBuffer.wrap(ProposalCodec.encode(proposal)))));
+            }
+            Map<String, String> meta = Rows.of(store, folder.resolve("rows")).get(Family.META);
+            assertEquals("01" + number(9) + number(2) + number(4) + number(1), meta.get("10" + "6b00"));
+            assertEquals("", meta.get("11" + number(2)));
+            assertEquals(number(2), meta.get("12" + number(1)));
+            assertEquals(number(1) + number(0), meta.get(Rows.hex(TestLog.key("oldest-time"))));
+        }
     }
 
     private static void requireRecord(String golden, KeyRecord record) {

@@ -12,12 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.changes.KeyChange;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.StoreException;
+import io.trivet.statemachine.history.HistoryRequest;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
 import io.trivet.statemachine.list.ListRequest.Folding;
@@ -109,6 +111,31 @@ class LargeDeletionTest {
         assertArrayEquals(
                 new byte[] {2}, store.read(old(LOCK)).record().holder().ticket());
         requireFinishedAtOpen(crashes, Meta.DELETING, expected);
+    }
+
+    @Test
+    void when_aDeletionCrashesBeforeItsFirstChange_then_authorAndQuotaAreAsWithoutTheCrash() {
+        fill();
+        apply(store, new Command.SetQuota(key("old/"), 1, 1));
+        Command all = transaction(new Operation.DeleteRange(RANGE, 0)).large(Long.MAX_VALUE);
+        List<Path> crashes = new ArrayList<>();
+
+        applyInSteps(TestLog.entryOfRoot(store.appliedIndex() + 1, all), () -> {
+            if (crashes.size() < 2) {
+                crashes.add(crashed());
+            }
+        });
+
+        HistoryRequest last = new HistoryRequest(RANGE, HistoryRequest.END, false, 1, 1);
+        assertEquals(
+                "root",
+                store.view(view -> view.history(last))
+                        .items()
+                        .getFirst()
+                        .stamp()
+                        .author());
+        assertEquals(1, store.view(StoreView::quotas).getFirst().keys());
+        requireFinishedAtOpen(crashes, Meta.DELETING, digest(store));
     }
 
     @Test
@@ -302,15 +329,19 @@ class LargeDeletionTest {
 
     @Test
     void when_aPlanIsStored_then_itsBytesAreTheAgreedOnes() {
-        LargeDeletion plan = new LargeDeletion(List.of(new LargeDeletion.Part(key("a"), key("b"), 2, 3)), "");
-        assertEquals(
-                "01" + "00000001" + "0000000161" + "0000000162" + "00000002" + "00000003" + "00000000",
-                HexFormat.of().formatHex(plan.encode()));
+        List<LargeDeletion.Part> parts = List.of(new LargeDeletion.Part(key("a"), key("b"), 2, 3));
+        String bytes = "00000001" + "0000000161" + "0000000162" + "00000002" + "00000003";
+        assertEquals("01" + bytes, Rows.hex(new LargeDeletion(parts, "").encode()));
+        assertEquals("02" + bytes + "000000016e", Rows.hex(new LargeDeletion(parts, "n").encode()));
     }
 
     /** Applies a command, and calls back after each of its steps. */
     private void applyInSteps(Command command, Runnable afterStep) {
-        store.apply(List.of(entry(store.appliedIndex() + 1, command)), entry -> true, index -> {
+        applyInSteps(entry(store.appliedIndex() + 1, command), afterStep);
+    }
+
+    private void applyInSteps(Entry only, Runnable afterStep) {
+        store.apply(List.of(only), entry -> true, index -> {
             if (StackWalker.getInstance()
                     .walk(calls -> calls.anyMatch(call -> call.getMethodName().equals("writeStep")))) {
                 afterStep.run();

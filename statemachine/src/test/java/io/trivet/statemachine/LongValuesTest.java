@@ -66,7 +66,7 @@ class LongValuesTest {
 
     @Test
     void when_aLongValueIsSuperseded_then_bytesAreGolden() {
-        apply(new Command.RaiseLevel(Level.NEWEST));
+        apply(new Command.RaiseLevel(Level.STAMPS - 1));
         apply(put("k", LONG));
         String type = "0000000a" + Rows.hex(key("text/plain"));
         String row = "0101" + "22" + "0000000000000002".repeat(2) + "0000000000000001" + "00000000000003ea" + type

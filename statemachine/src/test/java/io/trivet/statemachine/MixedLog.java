@@ -134,6 +134,7 @@ final class MixedLog {
                 () -> DELETE_ALL,
                 this::changeToken,
                 commands::ofRequirement,
+                commands::ofQuotas,
                 () -> new Command.ChangeMembers(members()),
                 () -> new Command.RaiseLevel(Math.min(Level.NEWEST, store.level() + 1 + random.nextInt(6))),
                 () -> new Command.TakeOver(1 + random.nextInt(50), members()),

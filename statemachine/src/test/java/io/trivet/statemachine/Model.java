@@ -9,10 +9,13 @@ import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.RecordCodec;
+import io.trivet.statemachine.storage.RevisionTimes.Moment;
+import io.trivet.statemachine.storage.Stamp;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The store as one would write it without a disk: every version of every key, for ever. It never compacts; it says what
@@ -48,10 +50,33 @@ final class Model {
     /** A change that must be kept, and where. */
     record Kept(long revision, int ordinal, Change change, Version superseded) {}
 
-    private record Done(byte[] digest, Outcome outcome) {}
+    private record Done(byte[] digest, Outcome outcome) {
+        /** Whether both digests have the parts of {@link IdempotencyKey#ofToken}. */
+        boolean hasParts(byte[] other) {
+            return digest.length == 56 && other.length == 56;
+        }
 
-    private final Map<ByteBuffer, Done> done = new TreeMap<>();
+        boolean isSameRequest(byte[] other) {
+            return hasParts(other)
+                    ? Arrays.equals(digest, 32, 48, other, 32, 48)
+                    : Arrays.equals(Arrays.copyOf(digest, 32), Arrays.copyOf(other, 32));
+        }
+
+        boolean mayBeSameToken(byte[] other) {
+            return !hasParts(other) || Arrays.equals(digest, 48, 56, other, 48, 56);
+        }
+    }
+
+    private final Map<ByteBuffer, List<Done>> done = new TreeMap<>();
     final Map<ByteBuffer, List<Version>> keys = new TreeMap<>();
+
+    /** The time and author of each revision from level 11 on. */
+    final TreeMap<Long, Stamp> stamps = new TreeMap<>();
+
+    /** When the level became 11; null before. */
+    Moment raised;
+
+    private String author = "";
     long index;
     long term;
     long revision;
@@ -68,7 +93,8 @@ final class Model {
 
     final ModelLeases leases = new ModelLeases();
     final ModelTokens tokens = new ModelTokens(this);
-    private final ModelLocks locks = new ModelLocks(this);
+    final ModelLocks locks = new ModelLocks(this);
+    final ModelQuotas quotas = new ModelQuotas(this);
 
     List<Outcome> apply(long entryIndex, long entryTerm, Proposal proposal) {
         index = entryIndex;
@@ -85,6 +111,7 @@ final class Model {
             return new Outcome.NotPossible(revision, Outcome.Reason.TOKEN_CHANGED, 0);
         }
         token = TokenVersion.ROOT.equals(write.token()) ? null : write.token();
+        author = write.token() == null ? "" : tokens.author(write.token().id());
         Outcome outcome = write.idempotencyKey() == null ? applyLocked(write) : applyOnce(write);
         token = null;
         return outcome;
@@ -93,9 +120,19 @@ final class Model {
     /** The logs of the tests are shorter than a day. */
     private Outcome applyOnce(Write write) {
         IdempotencyKey key = write.idempotencyKey();
-        Done before = done.get(ByteBuffer.wrap(key.value()));
+        List<Done> named = done.computeIfAbsent(ByteBuffer.wrap(key.value()), name -> new ArrayList<>());
+        Done before = named.stream()
+                .filter(one -> one.isSameRequest(key.digest()))
+                .findFirst()
+                .or(() -> named.stream()
+                        .filter(one -> one.mayBeSameToken(key.digest()))
+                        .findFirst())
+                .orElse(null);
+        if (before != null && named.getFirst().mayBeSameToken(key.digest())) {
+            before = named.getFirst();
+        }
         if (before != null) {
-            if (!Arrays.equals(before.digest(), key.digest())) {
+            if (!before.isSameRequest(key.digest())) {
                 return new Outcome.KeyReused(revision);
             }
             return write.command() instanceof Command.Lock lock
@@ -109,8 +146,8 @@ final class Model {
         boolean mayWork = outcome instanceof Outcome.NotPossible rejected
                 && rejected.reason() != Outcome.Reason.LEASE_NOT_FOUND
                 && rejected.reason() != Outcome.Reason.LOCK_LOST;
-        if (!waits && !mayWork) {
-            done.put(ByteBuffer.wrap(key.value()), new Done(key.digest(), outcome));
+        if (!waits && !mayWork && !(outcome instanceof Outcome.OverQuota)) {
+            named.add(new Done(key.digest(), outcome));
         }
         return outcome;
     }
@@ -159,9 +196,14 @@ final class Model {
             return tokens.store(deadlines);
         } else if (command instanceof Command.RequireTokens require) {
             return tokens.require(require);
+        } else if (command instanceof Command.SetQuota limits) {
+            return quotas.set(limits);
         } else if (command instanceof Command.RaiseLevel raise) {
             level = Math.max(level, raise.level());
             revision = level >= 5 ? Math.max(1, revision) : revision;
+            if (level >= 11 && raised == null) {
+                raised = new Moment(revision, revision == 1 && living() == 0 ? 0 : clock);
+            }
             return new Outcome.LevelRaised(revision, level);
         }
         Command.Compact compact = (Command.Compact) command;
@@ -181,6 +223,10 @@ final class Model {
         } else if (leases.isEnded(put.lifetime())) {
             return new Outcome.NotPossible(revision, Outcome.Reason.LEASE_NOT_FOUND, 0);
         }
+        Quota exceeded = quotas.exceededBy(put.key(), put.value());
+        if (exceeded != null) {
+            return new Outcome.OverQuota(revision, exceeded);
+        }
         revision++;
         add(put.key(), 0, Kind.PUT, next(old, put.contentType(), put.value(), put.lifetime(), old));
         return new Outcome.Written(revision, old == null);
@@ -193,8 +239,7 @@ final class Model {
             return new Outcome.ConditionFailed(revision, mod);
         }
         if (old != null) {
-            revision++;
-            add(delete.key(), 0, Kind.DELETE, null);
+            delete(List.of(delete.key()), Kind.DELETE);
         }
         return new Outcome.Deleted(revision, old != null);
     }
@@ -237,12 +282,13 @@ final class Model {
     }
 
     /** All at one revision, in the order of the keys. */
-    private long delete(List<byte[]> some, Kind kind) {
-        TreeSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
-        sorted.addAll(some);
+    long delete(List<byte[]> some, Kind kind) {
+        Map<byte[], KeyRecord> sorted = new TreeMap<>(Arrays::compareUnsigned);
+        some.forEach(key -> sorted.put(key, null));
+        quotas.plan(sorted);
         revision += sorted.isEmpty() ? 0 : 1;
         int ordinal = 0;
-        for (byte[] key : sorted) {
+        for (byte[] key : sorted.keySet()) {
             add(key, ordinal++, kind, null);
         }
         return sorted.size();
@@ -272,6 +318,9 @@ final class Model {
 
     /** A deletion hands a lock over. */
     void add(byte[] key, int ordinal, Kind kind, KeyRecord record) {
+        if (level >= 11) {
+            stamps.put(revision, new Stamp(clock, author));
+        }
         KeyRecord next = record == null ? locks.next(key) : null;
         keys.computeIfAbsent(ByteBuffer.wrap(key), k -> new ArrayList<>())
                 .add(
@@ -305,8 +354,9 @@ final class Model {
         for (Version version : keys.getOrDefault(ByteBuffer.wrap(key), List.of())) {
             if (version.revision() > compacted) {
                 byte[] row = previous == null ? null : previous.row();
+                Stamp stamp = version.ordinal() == 0 ? stamps.get(version.revision()) : null;
                 changes.add(new Kept(
-                        version.revision(), version.ordinal(), new Change(version.kind(), key, row), previous));
+                        version.revision(), version.ordinal(), new Change(version.kind(), key, row, stamp), previous));
             }
             previous = version;
         }

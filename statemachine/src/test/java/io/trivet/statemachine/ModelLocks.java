@@ -7,6 +7,7 @@ import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.expiry.Lease;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.KeyRecord;
 import io.trivet.statemachine.storage.KeyRecord.Holder;
@@ -47,7 +48,10 @@ final class ModelLocks {
             return rejected(Outcome.Reason.LEASE_NOT_FOUND);
         }
         KeyRecord record = model.readAt(lock.key(), model.revision);
-        if (record == null) {
+        Quota exceeded = model.quotas.exceededBy(lock.key(), request.value());
+        if (record == null && exceeded != null) {
+            return new Outcome.OverQuota(model.revision, exceeded);
+        } else if (record == null) {
             model.revision++;
             KeyRecord mine =
                     withLifetime(first(request), request.lifetime(), new Holder(request.ticket(), request.ttl()));
@@ -55,6 +59,18 @@ final class ModelLocks {
             return locked(mine);
         } else if (record.holder() != null && Arrays.equals(record.holder().ticket(), request.ticket())) {
             remove(lock.key(), request.ticket());
+            if (model.level >= 11
+                    && record.version() == 1
+                    && record.value().length == 0
+                    && request.value().length > 0) {
+                if (exceeded != null) {
+                    model.delete(List.of(lock.key()), Kind.DELETE);
+                    return new Outcome.OverQuota(model.revision, exceeded);
+                }
+                model.revision++;
+                record = model.next(record, request.contentType(), request.value(), Lifetime.KEPT, record);
+                model.add(lock.key(), 0, Kind.PUT, record);
+            }
             KeyRecord mine = withLifetime(record, request.lifetime(), new Holder(request.ticket(), request.ttl()));
             model.replace(lock.key(), mine);
             return locked(mine);
@@ -108,13 +124,22 @@ final class ModelLocks {
         queue(key).removeIf(waiter -> Arrays.equals(waiter.request.ticket(), ticket));
     }
 
+    boolean hasNext(byte[] key) {
+        return queue(key).stream().anyMatch(this::isEligible);
+    }
+
+    private boolean isEligible(Waiter waiter) {
+        return !isSilent(waiter, 2_500) && (waiter.by == null || model.tokens.isCurrent(waiter.by));
+    }
+
     /** The record of who has a lock that was released; null, and an empty queue, when nobody wants it. */
     KeyRecord next(byte[] key) {
         for (Waiter waiter : queue(key)) {
-            if (!isSilent(waiter, 2_500) && (waiter.by == null || model.tokens.isCurrent(waiter.by))) {
+            if (isEligible(waiter)) {
                 LockRequest request = waiter.request;
                 long end = model.leases.end(new ExpiryTime(2_500, waiter.heardAt + 2_500));
-                return first(request)
+                byte[] value = model.quotas.handOver(key, request.value());
+                return model.next(null, request.contentType(), value, Lifetime.FOREVER, null)
                         .withExpiry(new ExpiryTime(2_500, end), 0, new Holder(request.ticket(), request.ttl()));
             }
         }

@@ -20,6 +20,7 @@ final class ModelTokens {
 
     final Map<String, Version> versions = new TreeMap<>();
     TokenRequirement requirement = TokenRequirement.NONE;
+    private final Map<String, String> names = new TreeMap<>();
     private final Model model;
 
     ModelTokens(Model model) {
@@ -33,6 +34,11 @@ final class ModelTokens {
     boolean isCurrent(TokenVersion token) {
         Version version = versions.get(token.id());
         return version != null && version.number() == token.number() && !isOver(version);
+    }
+
+    String author(String id) {
+        String name = names.getOrDefault(id, "");
+        return name.isEmpty() ? id : name;
     }
 
     boolean allow(Write write) {
@@ -61,6 +67,7 @@ final class ModelTokens {
         expire();
         ExpiryTime expiry = create.ttlMillis() == 0 ? null : ExpiryTime.from(model.leases.time, create.ttlMillis());
         Long wallDeadline = expiry == null || model.level < 11 ? null : Long.valueOf(model.clock + create.ttlMillis());
+        names.put(create.id(), create.name());
         versions.put(create.id(), new Version(model.index, expiry, wallDeadline));
         return new Outcome.TokenWritten(model.revision);
     }

@@ -8,6 +8,7 @@ import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Operation.Option;
 import io.trivet.statemachine.outcome.OperationResult;
 import io.trivet.statemachine.outcome.Outcome;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.Change.Kind;
 import io.trivet.statemachine.storage.KeyRecord;
 import java.nio.ByteBuffer;
@@ -28,6 +29,11 @@ final class ModelTransaction {
     private final List<byte[]> touched = new ArrayList<>();
     private final TreeSet<byte[]> recreated = new TreeSet<>(Arrays::compareUnsigned);
 
+    /** The keys that only a large deletion has changed. They are deleted after the other changes. */
+    private final TreeSet<byte[]> swept = new TreeSet<>(Arrays::compareUnsigned);
+
+    private boolean isLarge;
+
     ModelTransaction(Model model) {
         this.model = model;
         for (ByteBuffer key : model.keys.keySet()) {
@@ -40,6 +46,7 @@ final class ModelTransaction {
     }
 
     Outcome run(Command.Transaction transaction) {
+        isLarge = transaction.isLarge();
         boolean succeeds = transaction.compare().stream().allMatch(this::holds);
         List<OperationResult> results = new ArrayList<>();
         model.revision++;
@@ -57,14 +64,31 @@ final class ModelTransaction {
         if (model.level < 6) {
             touched.sort(Arrays::compareUnsigned);
         }
-        int ordinal = 0;
+        Map<byte[], KeyRecord> changes = new TreeMap<>(Arrays::compareUnsigned);
+        touched.forEach(key -> changes.put(key, now.get(key)));
+        Quota exceeded = model.quotas.exceededBy(changes);
+        if (exceeded != null) {
+            model.revision--;
+            return new Outcome.OverQuota(model.revision, exceeded);
+        }
+        changes.keySet().removeAll(swept);
+        model.quotas.plan(changes);
+        touched.stream().filter(changes::containsKey).forEach(this::write);
         for (byte[] key : touched) {
-            KeyRecord record = now.get(key);
-            Kind kind = record == null ? Kind.DELETE : recreated.contains(key) ? Kind.RECREATE : Kind.PUT;
-            model.add(key, ordinal, kind, record == null ? null : Model.withOrdinal(record, ordinal));
-            ordinal++;
+            if (swept.contains(key)) {
+                model.quotas.plan(Map.of());
+                write(key);
+            }
         }
         return new Outcome.Transacted(model.revision, succeeds, results);
+    }
+
+    /** @param key the very array that {@link #touched} has */
+    private void write(byte[] key) {
+        int ordinal = touched.indexOf(key);
+        KeyRecord record = now.get(key);
+        Kind kind = record == null ? Kind.DELETE : recreated.contains(key) ? Kind.RECREATE : Kind.PUT;
+        model.add(key, ordinal, kind, record == null ? null : Model.withOrdinal(record, ordinal));
     }
 
     private boolean holds(Comparison comparison) {
@@ -74,6 +98,8 @@ final class ModelTransaction {
                 .toList();
         if (comparison instanceof Comparison.Exists exists) {
             return exists.exists() != records.isEmpty();
+        } else if (comparison instanceof Comparison.CountIs count) {
+            return isRight(Long.compare(records.size(), count.number()), count.relation());
         } else if (comparison instanceof Comparison.ValueIs value) {
             return !records.isEmpty()
                     && records.stream()
@@ -170,7 +196,13 @@ final class ModelTransaction {
             List<OperationResult.Item> records = keys.subList(0, count).stream()
                     .map(key -> item(key, now.get(key)))
                     .toList();
-            keys.subList(0, count).forEach(this::delete);
+            for (byte[] key : keys.subList(0, count)) {
+                boolean isUntouched = touched.stream().noneMatch(other -> Arrays.equals(other, key));
+                delete(key);
+                if (isLarge && delete.limit() == 0 && isUntouched) {
+                    swept.add(key);
+                }
+            }
             return new OperationResult.Deleted(count, delete.returnsRecords() ? records : List.of());
         } else if (operation instanceof Operation.Get get) {
             KeyRecord record = now.get(get.key());
@@ -242,5 +274,6 @@ final class ModelTransaction {
     private void touch(byte[] key) {
         touched.removeIf(other -> Arrays.equals(other, key));
         touched.add(key);
+        swept.remove(key);
     }
 }

@@ -5,6 +5,7 @@ import static io.trivet.statemachine.TestLog.key;
 
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Command.KeepWaiting.LockTicket;
+import io.trivet.statemachine.command.Command.SetQuota;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.KeyRange;
@@ -20,6 +21,7 @@ import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.LongValues;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -103,7 +105,23 @@ final class RandomCommands {
         tokens.put(token, index);
         return random.nextInt(3) == 0
                 ? new Command.ChangeToken(token, allow)
-                : new Command.CreateToken(token, "", new byte[] {1}, allow, random.nextInt(2) * 9_000L, "9s");
+                : new Command.CreateToken(
+                        token,
+                        index % 3 == 0 ? "" : "team " + index,
+                        new byte[] {1},
+                        allow,
+                        random.nextInt(2) * 9_000L,
+                        "9s");
+    }
+
+    /** Nested prefixes, with limits that the usual values reach. */
+    Command ofQuotas() {
+        byte[] key = KEYS.get(random.nextInt(random.nextBoolean() ? 3 : KEYS.size()));
+        byte[] prefix = Arrays.copyOf(key, Math.min(key.length, (random.nextInt(8) + 3) / 4));
+        long maxBytes =
+                random.nextInt(4) == 0 ? SetQuota.UNLIMITED : random.nextInt(random.nextBoolean() ? 200 : 6_000);
+        long maxKeys = random.nextBoolean() ? SetQuota.UNLIMITED : random.nextInt(8);
+        return random.nextInt(4) == 0 ? SetQuota.removal(prefix) : new SetQuota(prefix, maxBytes, maxKeys);
     }
 
     /** Mostly a put. */
@@ -120,7 +138,9 @@ final class RandomCommands {
         revisions += random.nextInt(3) == 0 ? 0 : 1;
         if (kind == 55 && level >= Level.TOKEN_REQUIREMENT) {
             return ofRequirement();
-        } else if (kind == 89 && isRaised()) {
+        } else if (kind >= 50 && kind < 55 && level >= Level.QUOTAS) {
+            return ofQuotas();
+        } else if ((kind == 89 || (kind == 49 && level >= Level.STAMPS)) && isRaised()) {
             return ofTokens();
         } else if (kind >= 90 && isRaised()) {
             return transaction();
@@ -232,6 +252,8 @@ final class RandomCommands {
             return new Comparison.ValueIs(range, relation, new byte[random.nextInt(2)]);
         } else if (kind == 1) {
             return new Comparison.Exists(key, random.nextBoolean());
+        } else if (kind < 4 && level >= Level.COUNT_COMPARISON) {
+            return new Comparison.CountIs(kind == 2 ? range : KeyRange.ofPrefix(key), relation, random.nextInt(4));
         }
         Comparison.Field field = any(random, Comparison.Field.values());
         return new Comparison.NumberIs(

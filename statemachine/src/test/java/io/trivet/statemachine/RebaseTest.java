@@ -56,7 +56,7 @@ class RebaseTest {
     }
 
     private static final List<String> OF_DATA = Stream.of(
-                    "kept", "kept-long", "locks", "time", "lease", "waiter", "client-compacted")
+                    "kept", "kept-long", "locks", "time", "lease", "waiter", "client-compacted", "oldest-time")
             .map(name -> Rows.hex(name.getBytes(StandardCharsets.US_ASCII)))
             .toList();
 
@@ -117,8 +117,9 @@ class RebaseTest {
         assertTrue(refusal.getMessage().contains("belongs to cluster new, not old"), refusal.getMessage());
         try (Database database = Database.open(rebased, Rows.SMALL)) {
             Map<String, String> meta = Rows.of(database).get(Family.META);
-            // What writes with an idempotency key did stays, and when what ends: that is in the data.
-            meta.keySet().removeIf(row -> row.startsWith("0") || OF_DATA.contains(row));
+            // What writes with an idempotency key did stays, and when what ends: that is in the data. So are quotas and
+            // times.
+            meta.keySet().removeIf(row -> row.compareTo("13") < 0 || OF_DATA.contains(row));
             assertEquals(3, meta.size(), "rows of meta");
             assertFalse(meta.containsKey(Rows.hex("members".getBytes(StandardCharsets.US_ASCII))));
         }

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.statemachine.accounts.WallDeadline;
+import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.expiry.Lease;
+import io.trivet.statemachine.history.HistoryPage;
+import io.trivet.statemachine.history.HistoryRequest;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
 import io.trivet.statemachine.list.ListRequest.Detail;
@@ -17,6 +20,7 @@ import io.trivet.statemachine.list.ListRequest.Folding;
 import io.trivet.statemachine.list.ListResult;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
+import io.trivet.statemachine.quota.Quota;
 import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.Meta;
@@ -51,27 +55,26 @@ class StoreModelTest {
 
     @Test
     void when_randomLogIsApplied_then_storeAndModelAgree() throws IOException {
-        replayRandomLog(SHORT_LOG);
+        replayRandomLog(SHORT_LOG, SHORT_LOG / 2);
     }
 
     @Test
     @Tag("release:store")
     void when_aLongRandomLogIsApplied_then_storeAndModelAgree() throws IOException {
-        replayRandomLog(LONG_LOG);
+        replayRandomLog(LONG_LOG, SHORT_LOG);
     }
 
-    private void replayRandomLog(int entries) throws IOException {
+    private void replayRandomLog(int entries, int latestRaise) throws IOException {
         long seed = TestLog.seed();
         try {
-            replay(seed, entries);
+            replay(seed, TestLog.of(seed, entries, latestRaise));
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("replay with -Dtrivet.seed=" + seed, e);
         }
     }
 
-    private void replay(long seed, int entries) throws IOException {
+    private void replay(long seed, TestLog log) throws IOException {
         random = new Random(seed);
-        TestLog log = TestLog.of(seed, entries);
         Model model = new Model();
         List<List<Outcome>> expected = new ArrayList<>();
         for (Entry entry : log.entries) {
@@ -178,8 +181,53 @@ class StoreModelTest {
         }
         for (int i = 0; i < LISTS; i++) {
             requireSameList(store, model);
+            requireSameHistory(store, model);
         }
+        requireSameTimes(store, model);
+        assertEquals(described(model.quotas.all()), described(store.view(StoreView::quotas)));
         requireSameRows(store, model);
+    }
+
+    private static List<String> described(List<Quota> quotas) {
+        return quotas.stream()
+                .map(one -> Rows.hex(one.prefix()) + List.of(one.maxBytes(), one.maxKeys(), one.bytes(), one.keys()))
+                .toList();
+    }
+
+    /** All pages of the history of a random key or prefix, from the end or from a random position. */
+    private void requireSameHistory(Store store, Model model) {
+        HistoryRequest request = new HistoryRequest(
+                random.nextBoolean()
+                        ? KeyRange.ofKey(randomKey())
+                        : KeyRange.ofPrefix(Arrays.copyOf(randomKey(), random.nextInt(3))),
+                random.nextBoolean()
+                        ? HistoryRequest.END
+                        : new ChangePosition(random.nextLong(model.revision + 3), random.nextInt(3)),
+                random.nextBoolean(),
+                1 + random.nextInt(6),
+                random.nextBoolean() ? 1_000 : 1 << 20);
+        List<String> listed = new ArrayList<>();
+        for (ChangePosition rest = request.before(); rest != null; ) {
+            HistoryRequest next = request.before(rest);
+            HistoryPage page = store.view(view -> view.history(next));
+            assertEquals(List.of(model.revision, model.compacted), List.of(page.revision(), page.compactedRevision()));
+            assertTrue(page.items().size() <= request.limit());
+            page.items().forEach(item -> listed.add(ModelHistory.describe(item)));
+            rest = page.rest();
+            assertTrue(rest == null || rest.isBefore(next.before()));
+        }
+        assertEquals(ModelHistory.of(model, request), listed, request.toString());
+    }
+
+    private void requireSameTimes(Store store, Model model) {
+        assertEquals(ModelHistory.oldest(model), store.view(StoreView::oldestMoment));
+        for (long next = 0; next < model.clock + 500; next += 1 + random.nextInt(60)) {
+            long millis = next;
+            assertEquals(
+                    ModelHistory.revisionAt(model, millis),
+                    store.view(view -> view.revisionAt(millis)),
+                    "at " + millis);
+        }
     }
 
     /** All pages of a random list, beside the whole list of the model. */

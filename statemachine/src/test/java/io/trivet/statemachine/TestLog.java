@@ -41,17 +41,24 @@ public final class TestLog {
     public final List<Entry> entries = new ArrayList<>();
     private final Random random;
     private final RandomCommands commands;
+    private final int latestRaise;
     private long index;
     private long term = 1;
     private long time = 1;
 
-    private TestLog(long seed) {
+    private TestLog(long seed, int latestRaise) {
+        this.latestRaise = latestRaise;
         random = new Random(seed);
         commands = new RandomCommands(random);
     }
 
     public static TestLog of(long seed, int size) {
-        TestLog log = new TestLog(seed);
+        return of(seed, size, LATEST_RAISE);
+    }
+
+    /** @param latestRaise the number of entries after which the level is the newest */
+    static TestLog of(long seed, int size, int latestRaise) {
+        TestLog log = new TestLog(seed, latestRaise);
         for (int i = 0; i < size; i++) {
             log.add();
         }
@@ -113,7 +120,7 @@ public final class TestLog {
 
     /** Mostly one, as every second entry has; what cannot share an entry is alone. */
     private List<Write> writes() {
-        if (entries.size() == LATEST_RAISE) {
+        if (entries.size() == latestRaise) {
             return List.of(new Write(commands.raiseTo(Level.NEWEST)));
         }
         Write first = write();
@@ -144,10 +151,25 @@ public final class TestLog {
         return new Write(
                 command,
                 random.nextInt(15) == 0 ? commands.version(token) : usual,
-                random.nextInt(10) == 0
-                        ? new IdempotencyKey(
-                                key("once" + random.nextInt(100)), new byte[] {(byte) (random.nextInt(9) / 8)})
-                        : null,
+                random.nextInt(10) == 0 ? idempotencyKey() : null,
                 random.nextInt(50) == 0 ? new HeldLock(KEYS.get(random.nextInt(3)), commands.lockToken()) : null);
+    }
+
+    /** From level 11 on, a few tokens share most names for a few requests. */
+    private IdempotencyKey idempotencyKey() {
+        if (commands.level() < Level.SHARED_KEYS || random.nextInt(4) == 0) {
+            return new IdempotencyKey(key("once" + random.nextInt(100)), new byte[] {(byte) (random.nextInt(9) / 8)});
+        }
+        byte[] name = key("shared" + (index / 40 + random.nextInt(2)));
+        int request = random.nextInt(4);
+        int token = random.nextInt(4);
+        byte[] both = digest(4 * request + token);
+        return random.nextInt(8) == 0
+                ? new IdempotencyKey(name, both)
+                : IdempotencyKey.ofToken(name, both, digest(request), digest(token));
+    }
+
+    private static byte[] digest(int number) {
+        return ByteBuffer.allocate(32).putInt(number).array();
     }
 }

@@ -69,7 +69,7 @@ class KeptOutcomesTest {
     }
 
     private Outcome find(String key, long now) {
-        KeptOutcomes.Kept kept = outcomes.find(new IdempotencyKey(bytes(key), new byte[0]), now);
+        KeptOutcomes.Kept kept = outcomes.find(new IdempotencyKey(bytes(key), bytes("d")), now);
         return kept == null ? null : kept.outcome();
     }
 
