@@ -24,7 +24,8 @@ import java.util.function.Predicate;
  * {@link SendWindow} and hold up its renewals and deletions.
  *
  * <p>Small and large writes have a line each, which later writes join. The first of a line is sent again periodically, and each
- * write that passes is followed by two more. So few are sent in vain. Thread-safe; no future completes while a lock is held.
+ * one that does not have to wait again is followed by two more. So few are sent in vain, and all soon learn that the leader is lost.
+ * Thread-safe; no future completes while a lock is held.
  */
 final class RoomWaits {
     static final Duration RETRY = Duration.ofMillis(100);
@@ -80,10 +81,15 @@ final class RoomWaits {
 
     private void send(Request request, Deadline deadline, Executor thread) {
         sender.send(request.write, request.outcomeBytes, deadline, thread).whenComplete((outcomes, failure) -> {
+            if (failure == null && SpaceGate.hasToWait(outcomes.getFirst())) {
+                lineOf(request.write).add(request);
+                return;
+            }
+            if (request.place != 0) {
+                timer.execute(lineOf(request.write)::sendTwo);
+            }
             if (failure != null) {
                 request.outcome.completeExceptionally(Threads.unwrap(failure));
-            } else if (SpaceGate.hasToWait(outcomes.getFirst())) {
-                lineOf(request.write).add(request);
             } else {
                 request.outcome.complete(outcomes.getFirst());
             }
@@ -107,7 +113,6 @@ final class RoomWaits {
             synchronized (this) {
                 if (request.place == 0) {
                     request.place = ++places;
-                    request.outcome.thenRunAsync(this::sendTwo, timer);
                 }
                 waiting.add(request);
                 isInUse = true;
@@ -136,7 +141,7 @@ final class RoomWaits {
             sendFirst();
         }
 
-        private void sendTwo() {
+        void sendTwo() {
             sendFirst();
             sendFirst();
         }

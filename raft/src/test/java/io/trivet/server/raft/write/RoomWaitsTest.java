@@ -29,10 +29,13 @@ class RoomWaitsTest {
     private final ManualScheduler clock = new ManualScheduler();
     private final List<Integer> sent = new ArrayList<>();
     private Outcome forLargePuts = WAIT;
+    private boolean hasLeader = true;
 
     private final RoomWaits waits = new RoomWaits(clock, clock.timer("test"), (write, bytes, deadline, thread) -> {
         assertFalse(deadline.hasPassed());
-        if (write.command() instanceof Command.Put put && put.value().length == LARGE) {
+        if (!hasLeader) {
+            return CompletableFuture.failedFuture(FailureException.noLeader("this node is cut off"));
+        } else if (write.command() instanceof Command.Put put && put.value().length == LARGE) {
             sent.add((int) put.key()[0]);
             return CompletableFuture.completedFuture(List.of(forLargePuts));
         }
@@ -69,6 +72,16 @@ class RoomWaitsTest {
         forLargePuts = new Outcome.OutOfSpace(1, "full");
         clock.advance(RoomWaits.RETRY);
         large.forEach(outcome -> assertEquals(forLargePuts, outcome.resultNow()));
+    }
+
+    /** Their clients may get through at another node. */
+    @Test
+    void when_theLeaderIsLost_then_allThatWaitLearnIt() {
+        List<CompletableFuture<Outcome>> large =
+                IntStream.range(0, 5).mapToObj(this::putLarge).toList();
+        hasLeader = false;
+        clock.advance(RoomWaits.RETRY);
+        large.forEach(outcome -> assertEquals(Failure.Cause.NO_LEADER, cause(outcome)));
     }
 
     @Test
