@@ -92,7 +92,7 @@ public final class DataFiles {
     }
 
     /** Everything that a node writes in its directory, except the identity files and the lock. */
-    static List<Path> data(Path root) {
+    public static List<Path> data(Path root) {
         Stream<Path> stores = StoreDirectory.all(store(root)).stream();
         return Stream.concat(Stream.of(raft(root), backup(root), completeRepair(root), partialRepair(root)), stores)
                 .toList();
@@ -107,7 +107,7 @@ public final class DataFiles {
         return root.resolve("backup");
     }
 
-    public static Path raft(Path root) {
+    static Path raft(Path root) {
         return root.resolve("raft");
     }
 

@@ -11,7 +11,7 @@ public interface LogDisk {
     /** How much of it this node may still use. */
     long freeBytes();
 
-    /** How much of it the store, the log and the snapshots take. Looks at each of their files. */
+    /** How much of it the store, the log, the snapshots and a backup take. Looks at each of their files. */
     long ownBytes();
 
     /** Counts the inodes. Blocks like {@link Inodes#of}. */

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sums the files of a node's store, log and snapshots, while they change. Hard links count once. */
+/** Sums the files of a node's store, log, snapshots and backup, while they change. Hard links count once. */
 final class OwnFiles extends SimpleFileVisitor<Path> {
     private final Set<Object> seen = new HashSet<>();
     private long bytes;
@@ -24,8 +24,9 @@ final class OwnFiles extends SimpleFileVisitor<Path> {
     static long bytes(Path root) {
         OwnFiles files = new OwnFiles();
         try {
-            Files.walkFileTree(DataFiles.store(root), files);
-            Files.walkFileTree(DataFiles.raft(root), files);
+            for (Path directory : DataFiles.data(root)) {
+                Files.walkFileTree(directory, files);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -40,7 +41,7 @@ final class OwnFiles extends SimpleFileVisitor<Path> {
 
     @Override
     public FileVisitResult visitFileFailed(Path file, IOException failure) {
-        return FileVisitResult.CONTINUE; // it was deleted meanwhile
+        return FileVisitResult.CONTINUE; // it does not exist, or was deleted meanwhile
     }
 
     @Override
