@@ -112,6 +112,14 @@ class HttpTeamsTest {
     }
 
     @Test
+    void when_tokenIsNamedRoot_then_historyShowsItsId() throws Exception {
+        String token = token("root", "$");
+        send(201, token, "PUT /v1/kv/$k", "v");
+        String id = json(200, token, "GET /v1/auth/tokens/self", "").get("id").textValue();
+        assertEquals(List.of(id + " put k v"), history(token, "key=$k"));
+    }
+
+    @Test
     void when_cursorOfAnotherTeamIsSent_then_itIsForbidden() throws Exception {
         send(201, ROOT, "PUT /v1/kv/$k", "one");
         send(204, ROOT, "PUT /v1/kv/$k", "two");

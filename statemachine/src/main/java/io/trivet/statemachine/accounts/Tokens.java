@@ -140,13 +140,17 @@ public final class Tokens {
                 || command instanceof Command.RaiseLevel;
     }
 
-    /** How the history names the author of a write with this token: by its name, or by its id if it has none. */
+    /** How the history names the author of a write with this token: by its name, or by its id if it has none of its own. */
     public String author(TokenVersion version) {
         Token token = tokens.get(version.id());
-        String name = token == null || token.name().isEmpty() ? version.id() : token.name();
+        String name = token == null || token.name().isEmpty() || posesAsRoot(token) ? version.id() : token.name();
         return name.codePointCount(0, name.length()) > MAX_AUTHOR
                 ? name.substring(0, name.offsetByCodePoints(0, MAX_AUTHOR))
                 : name;
+    }
+
+    private static boolean posesAsRoot(Token token) {
+        return token.login() == null && token.name().equals(TokenVersion.ROOT.id());
     }
 
     /** Whether a token is unchanged since a permission was checked, and has not expired. */
