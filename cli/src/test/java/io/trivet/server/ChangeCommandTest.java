@@ -174,7 +174,7 @@ class ChangeCommandTest {
         run("rollback", prefix).fails(2, "--at", "--revision");
         run("rollback", prefix, "--at", "2999-01-01 00:00 UTC").fails(2, "in the future");
         run("rollback", prefix, "--revision", "999999").fails(9, "does not exist yet");
-        run("rollback", key("a"), "--revision", "1").expect(0, "no key begins with " + key("a/"));
+        run("rollback", key("a"), "--revision", "1").fails(1, "no key begins with " + key("a/"));
         assertEquals(List.of("a=1"), records());
     }
 
@@ -380,6 +380,18 @@ class ChangeCommandTest {
             assertEquals(List.of("config=1", "lock=2", "now-ttl=2", "was-ttl=2"), records());
             assertNotNull(get("now-ttl").ttl());
         }
+    }
+
+    @Test
+    void when_thePrefixHadNoKeysThen_then_aRollbackNeedsTheRevision() {
+        String past = revision();
+        client.put(key("a"), "1");
+
+        run("rollback", prefix, "--at=24h ago").fails(1, "give that revision");
+        run("rollback", key("a"), "--revision", past).fails(1, "not a key");
+        assertEquals(List.of("a=1"), records());
+        run("rollback", prefix, "--revision", past).succeeds();
+        assertEquals(List.of(), records());
     }
 
     @Test

@@ -75,7 +75,7 @@ class UsageCommandTest {
                 These are the sizes of keys and values at revision 7.
                 The store's files take N of 1.0 TiB (limits.max_store) on the node that responded.
                 The last of this history goes after 99998 more revisions (retention.revisions), once it is 5m old (retention.min_age).
-                It goes sooner if space is short, or by: etcdctl compaction 6
+                It goes sooner if space is short. To compact it now: etcdctl compaction 6
                 """, run().out().replaceAll("take .* of", "take N of"));
     }
 
@@ -105,7 +105,7 @@ class UsageCommandTest {
             String out = runAt(played.start(request -> new PlayedNodes.Answer(200, usage)))
                     .out();
             assertTrue(out.contains("only the keys that this token may read"), out);
-            assertTrue(out.endsWith("except for the last write's by: etcdctl compaction 7\n"), out);
+            assertTrue(out.endsWith("all but the last write's now: etcdctl compaction 7\n"), out);
         }
     }
 

@@ -65,10 +65,11 @@ final class HistoryCommand extends PrefixCommand {
             count += print(page, limit - count);
         }
         if (count == 0) {
-            warn(
-                    isPrefix
-                            ? "there are no changes under " + Text.line(withSlash(key))
-                            : "there are no changes of " + Text.line(key) + "; for the keys under it, add --prefix");
+            String none = page.compactedRevision() > 0 ? "no changes are retained " : "there are no changes ";
+            warn(none
+                    + (isPrefix
+                            ? "under " + Text.line(withSlash(key))
+                            : "of " + Text.line(key) + "; for the keys under it, add --prefix"));
         }
         if (count < limit && page.compactedRevision() > 0) {
             warn("history is compacted up to revision " + page.compactedRevision()

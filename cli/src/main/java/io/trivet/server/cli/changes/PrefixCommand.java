@@ -33,7 +33,9 @@ abstract class PrefixCommand extends RecordCommand {
             if (!e.code().equals("compacted")) {
                 throw e;
             }
-            warn(e.detail() + "; retention.min_age and retention.revisions decide how much history is kept");
+            warn(
+                    e.detail()
+                            + "; retention.min_age and retention.revisions decide how much history is kept, unless space runs short");
             return decide(ExitCode.CLUSTER);
         }
     }
@@ -46,7 +48,7 @@ abstract class PrefixCommand extends RecordCommand {
     /** Passes on the changes between two states of a prefix. Records that expire belong to running clients, and are only reported. */
     final void compare(String prefix, Listing before, Listing after, IOConsumer<Change> action) throws IOException {
         if (!before.hasNext() && !after.hasNext()) {
-            warn("no key begins with " + Text.line(prefix) + ", then or now");
+            warn("no key begins with " + Text.line(prefix) + ", then or now; for one key, use history");
         }
         Change.forEachKey(before, after, change -> {
             if (change.expires() && change.isPermanent()) {

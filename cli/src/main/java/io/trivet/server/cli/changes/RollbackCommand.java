@@ -3,6 +3,7 @@ package io.trivet.server.cli.changes;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.failure.ExitCode;
+import io.trivet.server.text.Text;
 import java.io.IOException;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -37,6 +38,17 @@ final class RollbackCommand extends WritingCommand {
             warn("that time is --revision " + past.revision());
         }
         Listing current = new Listing(client, prefix);
+        if (!past.hasNext() && !current.hasNext()) {
+            throw new RefusedException(
+                    ExitCode.NEGATIVE,
+                    "no key begins with " + Text.line(prefix) + ", then or now; rollback takes a prefix, not a key");
+        } else if (!past.hasNext()
+                && moment.isTime()) { // a time that is too early is likelier than the wish to delete everything
+            throw new RefusedException(
+                    ExitCode.NEGATIVE,
+                    Text.line(prefix)
+                            + " had no keys then, so nothing was changed; to delete them all, give that revision");
+        }
         Plan plan = new Plan();
         compare(prefix, current, past, plan::add);
         return commit(client, prefix, current, plan);

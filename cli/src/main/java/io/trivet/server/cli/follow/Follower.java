@@ -48,10 +48,18 @@ final class Follower implements AutoCloseable {
                         .onChange(_ -> bursts.changed())
                         .onFailure(this::failed)
                         .onState(this::entered));
+        if (cache.snapshot().records().isEmpty()) {
+            warn.accept("no key begins with " + Text.line(prefix) + " yet");
+        }
     }
 
+    /** A failure is reported once the records are stale. The client retries some, such as a 401, for longer than that takes. */
     private void failed(Throwable cause) {
+        boolean isFirst = failure.isEmpty();
         failure = ": " + (cause instanceof TrivetException e ? ClientFailure.sentence(e) : cause);
+        if (isStale && isFirst) {
+            entered(Cache.State.STALE);
+        }
     }
 
     private void entered(Cache.State state) {

@@ -88,9 +88,9 @@ final class UsageText {
                     : "after " + retention.revisionsLeft() + " more revisions (retention.revisions), ";
             lines.add("The last of this history goes " + revisions + "once it is " + age + " old (retention.min_age).");
             long all = CompactedRevision.toEtcd(usage.historyRevision());
-            lines.add("It goes sooner if space is short, or "
-                    + (all > usage.revision() ? "except for the last write's " : "")
-                    + "by: etcdctl compaction " + Math.min(all, usage.revision()));
+            lines.add("It goes sooner if space is short. To compact "
+                    + (all > usage.revision() ? "all but the last write's" : "it")
+                    + " now: etcdctl compaction " + Math.min(all, usage.revision()));
         }
     }
 }
