@@ -1,5 +1,6 @@
 package io.trivet.server.sabotage;
 
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.storage.StoreState;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -18,10 +19,10 @@ public final class ForgottenOutcomes {
 
     @Advice.OnMethodExit
     static void find(
-            @Advice.Argument(0) byte[] key,
+            @Advice.Argument(0) IdempotencyKey key,
             @Advice.FieldValue("state") StoreState state,
             @Advice.Return(readOnly = false, typing = Typing.DYNAMIC) Object kept) {
-        if (isOfEarlierTerm(key, state.appliedTerm())) {
+        if (isOfEarlierTerm(key.value(), state.appliedTerm())) {
             kept = null;
         }
     }
