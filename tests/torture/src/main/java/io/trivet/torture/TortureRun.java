@@ -155,7 +155,7 @@ final class TortureRun {
     }
 
     private void delay(LocalCluster cluster) {
-        if (isDistant()) {
+        if (distance.isDistant()) {
             DelayLine.require("links cannot be delayed");
             cluster.links().orElseThrow().delayBy(distance);
             cluster.nodes().forEach(node -> node.wrap(SlowSync.wrapper(distance.sync())));
@@ -164,10 +164,6 @@ final class TortureRun {
             out.println(delays);
             notes.add(delays);
         }
-    }
-
-    private boolean isDistant() {
-        return !distance.equals(Distance.NONE);
     }
 
     /** Gives each node a random leader priority. There are few values, so that some nodes are equal. */
@@ -214,7 +210,7 @@ final class TortureRun {
         } else if (options.observers > 0) {
             spec = spec.withOwn(Own.NETWORK);
         }
-        if (isDistant()) {
+        if (distance.isDistant()) {
             long electionMillis = Math.max(1000, 10 * distance.roundTrip().toMillis());
             spec = spec.withOwn(Own.NETWORK).with("raft.election_timeout", electionMillis + "ms");
         }
@@ -308,7 +304,7 @@ final class TortureRun {
         }
         faults.problems()
                 .forEach(problem -> out.println("  not as planned: " + problem)); // the run may not reach its report
-        if (isDistant()) { // the clients' last steps and the final checks take many round trips
+        if (distance.isDistant()) { // the clients' last steps and the final checks take many round trips
             cluster.links().orElseThrow().endDelays();
         }
         Aftermath aftermath = new Aftermath(cluster, history, options.clients);

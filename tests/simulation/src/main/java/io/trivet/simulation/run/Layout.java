@@ -16,12 +16,8 @@ public record Layout(int nodes, Distance distance) {
         return new Layout(nodes, random.nextBoolean() ? Distance.draw(random, nodes) : Distance.NONE);
     }
 
-    boolean isDistant() {
-        return !distance.equals(Distance.NONE);
-    }
-
     @Override
     public String toString() {
-        return nodes + " nodes" + (isDistant() ? ", " + distance.describe(id -> "n" + id) : "");
+        return nodes + " nodes" + (distance.isDistant() ? ", " + distance.describe(id -> "n" + id) : "");
     }
 }

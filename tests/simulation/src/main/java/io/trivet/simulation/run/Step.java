@@ -31,8 +31,8 @@ public record Step(int number, long at, int scenario, long seed) {
         Random random = new Random(seed);
         int count = MIN_STEPS + random.nextInt(MAX_STEPS - MIN_STEPS);
         int sum = weights.stream().mapToInt(Integer::intValue).sum();
-        int burst = layout.isDistant() ? 1 + random.nextInt(MAX_BURST) : 1;
-        Duration jitter = layout.isDistant() ? layout.distance().ofForwardedWrite() : JITTER;
+        int burst = layout.distance().isDistant() ? 1 + random.nextInt(MAX_BURST) : 1;
+        Duration jitter = layout.distance().isDistant() ? layout.distance().ofForwardedWrite() : JITTER;
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int lastOfBurst = i + (count - 1 - i) % burst;

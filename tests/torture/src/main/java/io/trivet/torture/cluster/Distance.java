@@ -38,6 +38,11 @@ public record Distance(Duration roundTrip, OptionalInt farNode, Duration sync) {
                 Duration.ofMillis(1 + random.nextInt(MAX_SYNC_MILLIS)));
     }
 
+    /** Whether anything is delayed. */
+    public boolean isDistant() {
+        return !equals(NONE);
+    }
+
     /** Whether the link between the nodes with these indexes is delayed. */
     public boolean separates(int one, int other) {
         return one != other && (farNode.isEmpty() || farNode.getAsInt() == one || farNode.getAsInt() == other);
