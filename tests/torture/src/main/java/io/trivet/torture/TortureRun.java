@@ -317,13 +317,15 @@ final class TortureRun {
                 (System.nanoTime() - healed) / 1e9));
         if (options.everything) {
             lastFaults(faults);
-            checkUsage(cluster, load, before);
         }
         faults.healAll(LIVENESS);
         if (options.holdLevel) {
             attempt(
                     "the level is held, and then rises",
                     () -> prelude.orElseThrow().finish(cluster));
+        }
+        if (options.everything) { // some features need the newest level
+            checkUsage(cluster, load, before);
         }
         archiving.ifPresent(archive -> load.slowDuring(archive::endFaults));
         if (options.nodes > 1) {
@@ -336,6 +338,7 @@ final class TortureRun {
         checks.put("every node shows every key", aftermath.readAll());
         List<Watcher> watchers = load.watchers();
         checks.put("no node fails more than its faults excuse", faults.violations());
+        prelude.ifPresent(first -> first.cleanUp(cluster));
         List<String> checkFailures = Operator.check(cluster.nodes(), LIVENESS);
         archiving.ifPresent(archive -> checks.putAll(archive.check(maxTimelines(faults), notes)));
         checks.put(
@@ -412,6 +415,7 @@ final class TortureRun {
         checks.put("what ends by itself ends on time", ExpiryCheck.check(load.expiring(), events, begun, starved, end));
         notes.add(LockCheck.summary(load.locking()));
         checks.put("a lock has one holder, and no other writes under it", LockCheck.check(load.locking(), events));
+        checks.put(
         checks.put("every answer is within the contract", history.complaints());
     }
 }

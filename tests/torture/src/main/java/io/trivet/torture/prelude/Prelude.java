@@ -20,6 +20,9 @@ public interface Prelude {
     /** Runs after the faults, still under load. */
     default void finish(LocalCluster cluster) {}
 
+    /** Runs after the load. Removes whatever makes an idle leader write, as the archive's check needs a log that stands still. */
+    default void cleanUp(LocalCluster cluster) {}
+
     /** What a prelude can ask of the load. */
     interface Cutover {
 

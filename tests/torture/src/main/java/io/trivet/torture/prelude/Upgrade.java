@@ -1,5 +1,7 @@
 package io.trivet.torture.prelude;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.trivet.testing.Poll;
 import io.trivet.torture.cluster.LocalCluster;
 import io.trivet.torture.cluster.NodeProcess;
@@ -29,7 +31,7 @@ public final class Upgrade implements Prelude {
     private int oldLevel;
 
     /** A token with a TTL from the last release. The leader stores its wall-clock deadline once the level has risen. */
-    private String expiringToken = "";
+    private JsonNode expiringToken = MissingNode.getInstance();
 
     /** @param holdsLevel whether the cluster stays at the last release's level until the faults are over */
     public Upgrade(ProjectRoot old, boolean holdsLevel) {
@@ -52,9 +54,7 @@ public final class Upgrade implements Prelude {
         oldLevel = cluster.level();
         expiringToken = cluster.operator()
                 .call("a token with a TTL", client -> client.post("/v1/auth/tokens", EXPIRING_TOKEN))
-                .json()
-                .path("token")
-                .asText();
+                .json();
         NodeProcess leader = cluster.awaitLeader(Operator.TIMEOUT);
         List<NodeProcess> order = new ArrayList<>(cluster.others(leader));
         order.add(leader);
@@ -76,10 +76,21 @@ public final class Upgrade implements Prelude {
                     node,
                     "accepts the last release's token",
                     () -> node.client()
-                            .with(expiringToken)
+                            .with(expiringToken.path("token").asText())
                             .call("GET", "/v1/cluster")
                             .ok());
         }
+    }
+
+    /** While a token has a TTL, the leader writes its time into the log each second. */
+    @Override
+    public void cleanUp(LocalCluster cluster) {
+        String path = "/v1/auth/tokens/" + expiringToken.path("id").asText();
+        cluster.operator()
+                .call(
+                        "the token with a TTL is revoked",
+                        node -> node.call("DELETE", path),
+                        reply -> reply.ok() || reply.status() == 404);
     }
 
     private void releaseLevel(LocalCluster cluster) {
