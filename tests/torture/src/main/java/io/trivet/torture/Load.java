@@ -19,6 +19,7 @@ import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Node;
 import io.trivet.torture.multikey.Session;
+import io.trivet.torture.quota.QuotaLoad;
 import io.trivet.torture.recipe.CacheClient;
 import io.trivet.torture.recipe.RegistrationClient;
 import io.trivet.torture.watch.Watcher;
@@ -58,6 +59,8 @@ final class Load implements AutoCloseable {
     private static final int CANDIDATE = 6500;
     private static final int COMPACTOR = 7000;
     private static final int REQUIREMENT = 7500;
+    private static final int QUOTA_READER = 9000;
+    private static final int QUOTA_WRITERS = 2;
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     /**
@@ -89,6 +92,7 @@ final class Load implements AutoCloseable {
     private final ElectionClient election;
     private final RegistrationClient registration;
     private final CacheClient cache;
+    private final QuotaLoad quotas;
     private volatile boolean paused;
     private volatile boolean slowed;
     private volatile boolean stopped;
@@ -105,6 +109,8 @@ final class Load implements AutoCloseable {
                 .map(node -> node.client().with(ClusterSpec.ROOT_TOKEN))
                 .toList();
         requirement = new RequirementClient(asRoot, history, options.random(REQUIREMENT));
+        quotas = new QuotaLoad(
+                options.tokens ? asRoot : nodes.stream().map(Node::client).toList(), options.tokens);
         List<URI> addresses = cluster.nodes().stream().map(NodeProcess::http).toList();
         Session candidate = new Session(CANDIDATE, nodes, multiKeyCalls, history);
         election = new ElectionClient(candidate, addresses, token, options.random(CANDIDATE), this::awaitTurn);
@@ -114,7 +120,7 @@ final class Load implements AutoCloseable {
 
     /**
      * Starts all clients: those of single keys, a writing and a reading probe for each node, the multi-key clients, the
-     * watchers, the clients of expiring records and of locks, and the Java client's recipes. Each group's numbers begin
+     * watchers, the clients of expiring records, of locks and of quotas, and the Java client's recipes. Each group's numbers begin
      * at a multiple of 1000.
      */
     static Load start(LocalCluster cluster, Torture options, History history) {
@@ -159,6 +165,11 @@ final class Load implements AutoCloseable {
         load.locking.forEach(load::run);
         load.run(load.registration);
         load.run(load.cache);
+        load.run(() -> load.quotas.read(options.random(QUOTA_READER), load::awaitTurn));
+        for (int i = 1; i <= QUOTA_WRITERS; i++) {
+            int writer = QUOTA_READER + i;
+            load.run(() -> load.quotas.write("writer" + writer, options.random(writer), load::awaitTurn));
+        }
         for (int i = 0; i <= nodes.size(); i++) {
             List<String> watched = i < nodes.size() ? List.of() : SOME_PREFIXES;
             load.watchers.add(new Watcher(
@@ -216,6 +227,10 @@ final class Load implements AutoCloseable {
 
     Compactor compactor() {
         return compactor;
+    }
+
+    QuotaLoad quotas() {
+        return quotas;
     }
 
     /** How often the requirement of tokens was cleared or stored. */

@@ -30,6 +30,7 @@ import io.trivet.torture.multikey.Call;
 import io.trivet.torture.multikey.MultiKeyClient;
 import io.trivet.torture.multikey.Replay;
 import io.trivet.torture.prelude.Prelude;
+import io.trivet.torture.quota.QuotaLoad;
 import io.trivet.torture.recipe.RegistrationClient;
 import io.trivet.torture.report.HtmlPage;
 import io.trivet.torture.watch.Event;
@@ -87,6 +88,7 @@ final class TortureRun {
             ExpiringClient.PREFIX,
             LockClient.PREFIX,
             RegistrationClient.PREFIX,
+            QuotaLoad.PREFIX,
             FaultRunner.KEYS);
 
     private final Torture options;
@@ -415,7 +417,10 @@ final class TortureRun {
         checks.put("what ends by itself ends on time", ExpiryCheck.check(load.expiring(), events, begun, starved, end));
         notes.add(LockCheck.summary(load.locking()));
         checks.put("a lock has one holder, and no other writes under it", LockCheck.check(load.locking(), events));
+        notes.add("quotas and history " + new Usage(load.quotas().counts()));
         checks.put(
+                "quotas are exact, and the history has each write",
+                load.quotas().check());
         checks.put("every answer is within the contract", history.complaints());
     }
 }

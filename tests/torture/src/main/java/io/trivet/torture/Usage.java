@@ -39,6 +39,7 @@ record Usage(Map<String, Long> counts) {
                         write -> write.isAppliedWrite()
                                 && Objects.toString(write.result(), "").length() >= LONG_VALUE_BYTES));
         counts.putAll(load.recipeChecks());
+        counts.putAll(load.quotas().counts());
         counts.put("compactions", load.compactor().compactions());
         counts.put("changes of the token requirement", load.requirementChanges());
         counts.put("member changes", (long) cluster.operator().memberChanges());

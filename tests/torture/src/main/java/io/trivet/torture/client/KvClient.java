@@ -285,6 +285,11 @@ public final class KvClient implements RecordCalls {
         return send(post(path, body, null)).join();
     }
 
+    /** {@code PUT} of a body as JSON to any path. */
+    public Reply putJson(String path, Object body) {
+        return send(withJson("PUT", path, body, null)).join();
+    }
+
     /** Any call without a body. */
     public Reply call(String method, String path) {
         return send(request(path, null).method(method, BodyPublishers.noBody())).join();
@@ -296,10 +301,7 @@ public final class KvClient implements RecordCalls {
     }
 
     private Reply observe(String id, boolean observes) {
-        return send(request("/v1/cluster/members/" + id, null)
-                        .header("Content-Type", "application/json")
-                        .PUT(BodyPublishers.ofString("{\"observer\":" + observes + "}")))
-                .join();
+        return putJson("/v1/cluster/members/" + id, Map.of("observer", observes));
     }
 
     /** Whether {@code /readyz} responds with 200 within the probe timeout. */
@@ -371,10 +373,14 @@ public final class KvClient implements RecordCalls {
     }
 
     private HttpRequest.Builder post(String path, Object body, @Nullable Duration timeout) {
+        return withJson("POST", path, body, timeout);
+    }
+
+    private HttpRequest.Builder withJson(String method, String path, Object body, @Nullable Duration timeout) {
         try {
             return request(path, timeout)
                     .header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofByteArray(Responses.json(body)));
+                    .method(method, BodyPublishers.ofByteArray(Responses.json(body)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
