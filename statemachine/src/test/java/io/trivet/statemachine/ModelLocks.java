@@ -79,6 +79,9 @@ final class ModelLocks {
             return new Outcome.LockHeld(model.revision, model.leases.withCurrentExpiry(record));
         }
         if (!hear(lock.key(), request.ticket())) {
+            if (Integer.bitCount(queue(lock.key()).size()) == 1) {
+                queue(lock.key()).removeIf(this::isGone);
+            }
             Waiter waiter = new Waiter(request);
             waiter.heardAt = model.leases.time;
             queue(lock.key()).add(waiter);
@@ -114,6 +117,11 @@ final class ModelLocks {
             }
         }
         return false;
+    }
+
+    /** Such a waiter is dropped when a queue grows, so a later grace period does not bring it back. */
+    private boolean isGone(Waiter waiter) {
+        return model.leases.time - waiter.heardAt > 20_000 && isSilent(waiter, 10_000) && isSilent(waiter, 2_500);
     }
 
     private boolean isSilent(Waiter waiter, long millis) {

@@ -87,7 +87,9 @@ final class ModelQuotas {
         model.keys.forEach((key, versions) -> {
             KeyRecord record = versions.getLast().record();
             if (record != null) {
-                sizes.put(key.array(), (long) key.capacity() + record.value().length);
+                byte[] bytes = new byte[key.capacity()];
+                key.get(0, bytes);
+                sizes.put(bytes, (long) bytes.length + record.value().length);
             }
         });
         changes.forEach((key, record) -> {

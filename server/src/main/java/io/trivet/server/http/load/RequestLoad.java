@@ -87,7 +87,10 @@ public final class RequestLoad {
                     route,
                     status,
                     caller,
-                    AuditSubject.of(exchange, path).stream().findFirst().orElseGet(AuditSubject::none),
+                    AuditSubject.of(exchange, path).stream()
+                            .findFirst()
+                            .orElseGet(AuditSubject::none)
+                            .withoutGrant(),
                     nanos / 1_000_000,
                     waits(thread)));
         }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isRead whether this part of the request changes nothing
  */
 public record AuditSubject(ObjectNode fields, boolean isRead) {
+    private static final String GRANT = "grant";
     private static final String RECORDS = "/v1/kv/";
     private static final List<String> PATHS_OF_KEYS = List.of(RECORDS, "/v1/locks/");
 
@@ -49,13 +50,18 @@ public record AuditSubject(ObjectNode fields, boolean isRead) {
      */
     public static AuditSubject ofGrant(String name, List<Permission> allow, String ttl) {
         ObjectNode fields = Json.object();
-        ObjectNode grant = fields.putObject("grant").put("name", name);
+        ObjectNode grant = fields.putObject(GRANT).put("name", name);
         if (!ttl.isEmpty()) {
             grant.put("ttl", ttl);
         }
         ArrayNode entries = grant.putArray("allow");
         allow.forEach(permission -> entries.add(fields(permission)));
         return new AuditSubject(fields, false);
+    }
+
+    /** Returns the subject for keeping after its request. A grant is as long as a body, and only for the audit log. */
+    public AuditSubject withoutGrant() {
+        return fields.has(GRANT) ? none() : this;
     }
 
     /** A permission as an entry of {@code allow}. */
