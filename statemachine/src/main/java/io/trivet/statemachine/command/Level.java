@@ -130,6 +130,9 @@ public final class Level {
     /** Tokens can use the same {@link IdempotencyKey} for different requests. */
     public static final int SHARED_KEYS = 11;
 
+    /** Writes wait while a member reclaims space. A leader of a lower level can only refuse them. */
+    public static final int ROOM = 11;
+
     /** The level of the release before. No member supports less. */
     public static final int FLOOR = 10;
 

@@ -12,12 +12,6 @@ import java.io.IOException;
  * @param compactionGoal the revision up to which history has to give way: 0 for none, or {@link #ALL_HISTORY}
  */
 public record Room(long largeBytes, long smallBytes, long compactionGoal) {
-    /**
-     * The cluster's level from which writes wait for room. Below it, the leader may be one that only knows shortages
-     * (Remove at floor 11).
-     */
-    public static final int LEVEL = 11;
-
     /** The goal of a member that is full even without its history. Whatever is deleted has to be compacted at once. */
     public static final long ALL_HISTORY = Long.MAX_VALUE;
 

@@ -15,6 +15,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -263,7 +264,7 @@ class StorageSpaceTest {
 
     /** Raises the level, writes values that do not compress to some keys in turn, and flushes. */
     private void write(long bytes, int valueBytes, int keys) {
-        apply(new Command.RaiseLevel(Room.LEVEL));
+        apply(new Command.RaiseLevel(Level.ROOM));
         Random random = new Random(1);
         for (int i = 0; i < bytes / valueBytes; i++) {
             byte[] value = new byte[valueBytes];

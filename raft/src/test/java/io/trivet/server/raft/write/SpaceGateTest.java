@@ -100,7 +100,7 @@ class SpaceGateTest implements OwnCondition {
         report(new Room(-1, 1_000, 0));
         assertFalse(SpaceGate.hasToWait(append(large)), "an older member would not send it again");
 
-        append(new Command.RaiseLevel(Room.LEVEL));
+        append(new Command.RaiseLevel(Level.ROOM));
         List<Write> mixed = List.of(large, new Write(PUT), large, new Write(DELETE));
         assertEquals(List.of(true, false, true, false), haveToWait(mixed));
         report(new Room(-1, -1, 0));
