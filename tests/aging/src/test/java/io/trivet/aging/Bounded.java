@@ -45,6 +45,8 @@ final class Bounded {
             Map.entry("Append-Entries-Thread-Send", 16),
             // One for each thread that has handled an entry.
             Map.entry(".SlicedCrc64", 128),
+            // One for each thread that has sent a response, in a weak map.
+            Map.entry(".DefaultByteBufferPool$ThreadLocalData", 128),
             // These have no limit: a node keeps the address of each member since its start, which takes some dozen
             // bytes.
             Map.entry(".jraft.util.Endpoint", 100),
