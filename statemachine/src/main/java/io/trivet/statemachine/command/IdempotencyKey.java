@@ -59,7 +59,7 @@ public record IdempotencyKey(byte[] value, byte[] digest) {
 
     /** Whether another key of the same name belongs to the same request. */
     public boolean isSameRequest(IdempotencyKey other) {
-        return hasToken() && other.hasToken()
+        return (hasToken() && other.hasToken())
                 ? Arrays.equals(request(), other.request())
                 : Arrays.equals(both(), other.both());
     }
