@@ -21,9 +21,11 @@ final class ModelHistory {
     static List<String> of(Model model, HistoryRequest request) {
         TreeMap<ChangePosition, Item> items = new TreeMap<>(
                 Comparator.comparingLong(ChangePosition::revision).thenComparingInt(ChangePosition::ordinal));
-        model.keys.forEach((key, versions) -> {
+        model.keys.forEach((wrapped, versions) -> {
+            byte[] key = new byte[wrapped.capacity()];
+            wrapped.get(0, key);
             for (Model.Version version : versions) {
-                if (version.revision() > model.compacted && request.range().contains(key.array())) {
+                if (version.revision() > model.compacted && request.range().contains(key)) {
                     KeyRecord record = version.record();
                     Stamp unknown = new Stamp(record == null ? 0 : record.modifiedMillis(), "");
                     items.put(
@@ -32,7 +34,7 @@ final class ModelHistory {
                                     version.revision(),
                                     model.stamps.getOrDefault(version.revision(), unknown),
                                     version.kind(),
-                                    key.array(),
+                                    key,
                                     record == null || request.withValues() ? record : record.withoutValue()));
                 }
             }
