@@ -40,6 +40,9 @@ final class ModelQuotas {
 
     /** The quota that a put would exceed; null if it fits. */
     Quota exceededBy(byte[] key, byte[] value) {
+        if (limits.isEmpty()) { // counting takes a look at every key
+            return null;
+        }
         Map<byte[], Long> after = sizes(Map.of());
         after.put(key, (long) key.length + value.length);
         return exceededAt(after);
@@ -47,7 +50,7 @@ final class ModelQuotas {
 
     /** @param changes the new record of each key; null deletes it */
     Quota exceededBy(Map<byte[], KeyRecord> changes) {
-        return exceededAt(sizes(changes));
+        return limits.isEmpty() ? null : exceededAt(sizes(changes));
     }
 
     private Quota exceededAt(Map<byte[], Long> sizes) {
@@ -64,13 +67,13 @@ final class ModelQuotas {
 
     /** Announces changes that the next handovers must leave room for. */
     void plan(Map<byte[], KeyRecord> changes) {
-        planned = sizes(changes);
+        planned = limits.isEmpty() ? Map.of() : sizes(changes);
     }
 
     /** Returns the value that a waiter's record gets in a handover: its own, or none if that does not fit. */
     byte[] handOver(byte[] key, byte[] value) {
         long size = (long) key.length + value.length;
-        boolean grows = size > planned.put(key, size);
+        boolean grows = !limits.isEmpty() && size > planned.put(key, size);
         if (grows
                 && limits.values().stream()
                         .anyMatch(quota -> KeyRange.ofPrefix(quota.prefix()).contains(key)
