@@ -425,6 +425,33 @@ class ChangeCommandTest {
     }
 
     @Test
+    void when_aNodeHasSmallPages_then_theCommandsReadThemAll(@TempDir Path home) throws Exception {
+        try (TestNode small = TestNode.settled(home, "limits.max_page=2")) {
+            for (String name : List.of("a", "b", "c")) {
+                write(name, name);
+            }
+            trivet(Run.at(small, "apply", directory.toString(), "shop")).succeeds("+c");
+
+            for (String command : List.of("list shop/", "history shop/ --prefix")) {
+                assertEquals(
+                        3,
+                        trivet(Run.at(small, command.split(" ")))
+                                .succeeds()
+                                .out()
+                                .lines()
+                                .count());
+            }
+            assertEquals(
+                    2,
+                    new ObjectMapper()
+                            .readTree(
+                                    small.send("GET", "/v1/kv?limit=1000", null).body())
+                            .get("items")
+                            .size());
+        }
+    }
+
+    @Test
     void when_thePastIsCompacted_then_theCommandsSayWhereHistoryBegins(@TempDir Path home) throws Exception {
         try (TestNode small =
                 TestNode.settled(home, "retention.revisions=2", "retention.min_age=0ms", "retention.interval=10ms")) {

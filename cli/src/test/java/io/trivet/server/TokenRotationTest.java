@@ -105,6 +105,15 @@ class TokenRotationTest {
     }
 
     @Test
+    void when_aMirrorsTokenIsOnlyRevoked_then_itNamesThe401() throws Exception {
+        try (Running mirror = run("mirror", "team/none/", folder + "/m", "--timeout=2s")) {
+            mirror.awaitPrinted("no key begins with team/none/ yet");
+            root.deleteToken(token.id());
+            mirror.awaitPrinted("401");
+        }
+    }
+
+    @Test
     void when_aHoldersTokenIsRotated_then_itKeepsItsLock_andReleasesIt() throws Exception {
         String job = "cd " + folder + "; touch busy; while [ -e busy ]; do sleep 0.02; done";
         try (Running lock = run("lock", "team/held", "--ttl=5s", "--", "sh", "-c", job)) {

@@ -30,8 +30,7 @@ public final class HistoryHandler {
 
     public CompletableFuture<Response> get(Request request) {
         Parameters parameters = request.parameters();
-        int max = request.limits().maxPageEntries();
-        int limit = (int) parameters.number("limit", 1, max, Math.min(max, ListHandler.DEFAULT_LIMIT));
+        int limit = ListHandler.pageLimit(request);
         ReadOptions options = request.readOptions();
         String text = parameters.text("cursor");
         if (text == null) {

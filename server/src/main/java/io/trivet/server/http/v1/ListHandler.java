@@ -44,7 +44,10 @@ public final class ListHandler {
     private static final Pattern ACCEPTS_LINES =
             Pattern.compile(Pattern.quote(LINES) + "(?![^,;]*;\\s*q=0(\\.0*)?\\s*(,|$))", Pattern.CASE_INSENSITIVE);
 
-    static final int DEFAULT_LIMIT = 100;
+    private static final int DEFAULT_LIMIT = 100;
+
+    /** Every node accepts this limit, as clients do not know its {@code limits.max_page}. */
+    private static final int COMMON_LIMIT = 1_000;
 
     /** A page ends with the record that exceeds this size. */
     static final long PAGE_BYTES = 1 << 20;
@@ -73,11 +76,8 @@ public final class ListHandler {
         boolean lines = acceptsLines(request);
         Parameters parameters = request.parameters();
         String cursor = parameters.text("cursor");
-        int maxEntries = request.limits().maxPageEntries();
-        long limit = lines
-                ? parameters.number("limit", 1, Long.MAX_VALUE, Long.MAX_VALUE)
-                : parameters.number("limit", 1, maxEntries, Math.min(maxEntries, DEFAULT_LIMIT));
-        int pageLimit = (int) Math.min(limit, maxEntries);
+        long limit = lines ? parameters.number("limit", 1, Long.MAX_VALUE, Long.MAX_VALUE) : pageLimit(request);
+        int pageLimit = (int) Math.min(limit, request.limits().maxPageEntries());
         ReadOptions options = request.readOptions();
         ListRequest list;
         if (cursor != null) {
@@ -107,6 +107,12 @@ public final class ListHandler {
         }
         return page.thenApply(first ->
                 lines && asked.detail() != Detail.COUNT ? stream(asked, first, limit) : pageResponse(asked, first));
+    }
+
+    /** The most entries that a page may have: the parameter {@code limit}, or fewer if the node has smaller pages. */
+    static int pageLimit(Request request) {
+        int max = request.limits().maxPageEntries();
+        return (int) Math.min(max, request.parameters().number("limit", 1, Math.max(max, COMMON_LIMIT), DEFAULT_LIMIT));
     }
 
     /**

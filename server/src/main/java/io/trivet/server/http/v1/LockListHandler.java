@@ -41,8 +41,7 @@ public final class LockListHandler {
 
     public CompletableFuture<Response> get(Request request) {
         Parameters parameters = request.parameters();
-        int max = request.limits().maxPageEntries();
-        int limit = (int) parameters.number("limit", 1, max, Math.min(max, ListHandler.DEFAULT_LIMIT));
+        int limit = ListHandler.pageLimit(request);
         LockQuery query =
                 new LockQuery(ListHandler.range(parameters), readable(request.authorization()), limit, MAX_ROWS);
         ReadOptions options = request.readOptions();
