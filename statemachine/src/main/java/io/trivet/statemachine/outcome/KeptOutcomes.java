@@ -119,6 +119,11 @@ public final class KeptOutcomes {
                 || (key.hasToken() && OutcomeQueue.mayHave(database, byRequest(key)));
     }
 
+    /** About how many bytes of the store's files hold keys and outcomes. Any thread. */
+    public static long tableBytes(Database database) {
+        return OutcomeQueue.Rows.KEYS.tableBytes(database) + OutcomeQueue.Rows.LONG_OUTCOMES.tableBytes(database);
+    }
+
     /** Stores an outcome, and evicts older ones that exceed a limit. */
     public void keep(Batch batch, IdempotencyKey key, Outcome outcome, long now) {
         byte[] name = key.value();

@@ -56,6 +56,11 @@ final class OutcomeQueue {
             this.byKey = (byte) byKey;
             this.byNumber = (byte) byNumber;
         }
+
+        /** About how many bytes of the store's files hold these rows, deleted ones included. Any thread. */
+        long tableBytes(Database database) {
+            return database.files().tableBytes(Family.META, new byte[] {byKey}, new byte[] {(byte) (byNumber + 1)});
+        }
     }
 
     /**

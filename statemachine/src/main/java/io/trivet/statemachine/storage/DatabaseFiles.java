@@ -96,7 +96,7 @@ public final class DatabaseFiles {
     }
 
     /** About how many bytes of a family's tables hold a range of rows, deleted ones included. */
-    long tableBytes(Family family, byte[] from, byte[] before) {
+    public long tableBytes(Family family, byte[] from, byte[] before) {
         database.checkOpen();
         try (Slice start = new Slice(from);
                 Slice end = new Slice(before)) {

@@ -5,7 +5,7 @@ import io.trivet.server.config.NodeConfig.Limits;
 /**
  * What the limits of a node allow on its disk. All sizes are bytes.
  *
- * @param maxStore {@code limits.max_store}
+ * @param maxStore the limit on the store's files
  * @param minFree what has to stay free beside any store
  */
 record SpaceLimits(long maxStore, long minFree) {
@@ -30,6 +30,11 @@ record SpaceLimits(long maxStore, long minFree) {
     static SpaceLimits of(Limits limits, LogDisk disk) {
         return new SpaceLimits(
                 limits.maxStoreBytes(), Math.min(limits.minFreeDiskBytes(), disk.totalBytes() / PART_OF_DISK));
+    }
+
+    /** Returns these limits for a store whose files have some bytes that {@code limits.max_store} does not count. */
+    SpaceLimits except(long uncounted) {
+        return new SpaceLimits(maxStore + uncounted, minFree);
     }
 
     /** How much has to stay free beside a store of some size. */

@@ -230,8 +230,9 @@ public final class StorageSpace implements AutoCloseable {
     /** Checks the disk and the store, and returns the delay until the next check. One thread at a time. */
     public Duration check() {
         Inodes files = inodes.refresh();
-        SpaceLimits bounds = SpaceLimits.of(limits, disk);
         StoreFigures figures = store.figures();
+        long outcomes = store.outcomeBytes(); // they have limits of their own, and no client can delete them
+        SpaceLimits bounds = SpaceLimits.of(limits, disk).except(outcomes);
         long taken = figures.tableBytes();
         storeBytes = taken;
         long kept = bounds.reserveBeside(taken);
@@ -239,7 +240,7 @@ public final class StorageSpace implements AutoCloseable {
         long free = freeBytes();
         long max = bounds.maxStore();
         boolean wasShort = !shortage.isEmpty();
-        String exceeded = exceededLimit(taken, free, kept, wasShort);
+        String exceeded = exceededLimit(taken - outcomes, free, kept, wasShort);
         boolean isDiskTight = bounds.isDiskTight(taken, free);
         long space = isDiskTight ? spaceForStore(taken, free, kept) : taken + free;
         boolean isNear = isDiskTight || taken > bounds.largestWithHistory(space);

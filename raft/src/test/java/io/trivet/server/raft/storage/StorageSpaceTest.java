@@ -15,9 +15,11 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.StoreOptions;
 import io.trivet.testing.Poll;
 import java.nio.ByteBuffer;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -262,6 +265,32 @@ class StorageSpaceTest {
         assertFalse(space.shortage().isEmpty());
     }
 
+    /** The Java client sends a key with each write, and no client can delete them. */
+    @Test
+    void when_overwritesLeaveManyIdempotencyKeys_then_theyCauseNoShortage() throws Exception {
+        apply(new Command.RaiseLevel(Level.ROOM));
+        Random random = new Random(1);
+        Command put = new Command.Put(new byte[] {1}, new byte[] {2}, "", Condition.ALWAYS);
+        apply(Stream.generate(() -> {
+                    byte[] name = new byte[200];
+                    random.nextBytes(name);
+                    return new Write(put, null, new IdempotencyKey(name, new byte[1]), null);
+                })
+                .limit(10_000)
+                .toList());
+        apply(new Command.Compact(store.revision()));
+        store.flush();
+        assertTrue(store.figures().tableBytes() > 3 * MIB, store.figures()::toString);
+        StorageSpace space = space(10_000 * MIB, "limits.max_store=1MiB");
+
+        look(space, 9_000);
+        clock.advance(ReclaimProgress.TIMEOUT.multipliedBy(2));
+        look(space, 9_000);
+
+        assertEquals("", space.shortage());
+        assertFalse(space.isUsedUp());
+    }
+
     /** Raises the level, writes values that do not compress to some keys in turn, and flushes. */
     private void write(long bytes, int valueBytes, int keys) {
         apply(new Command.RaiseLevel(Level.ROOM));
@@ -275,7 +304,11 @@ class StorageSpaceTest {
     }
 
     private void apply(Command command) {
-        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1, command), store.level()));
+        apply(List.of(new Write(command)));
+    }
+
+    private void apply(List<Write> writes) {
+        ByteBuffer data = ByteBuffer.wrap(ProposalCodec.encode(new Proposal(1, writes), store.level()));
         store.apply(List.of(new Entry(store.appliedIndex() + 1, 1, data)));
     }
 
