@@ -148,6 +148,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its data"
           runbook: docs/troubleshooting.md#space-is-short
+      - alert: TrivetRetentionCutShort
+        expr: increase(trivet_retention_cuts_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has compacted history early, as a member needed the space"
+          runbook: docs/troubleshooting.md#space-is-short
       - alert: TrivetQuotaNearlyFull
         expr: max(trivet_quota_fullest_ratio) > 0.9
         for: 5m

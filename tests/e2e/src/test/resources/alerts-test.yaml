@@ -442,3 +442,19 @@ tests:
               summary: A prefix uses over 90% of its quota; trivet quota list shows which
               runbook: docs/troubleshooting.md#a-quota-is-nearly-full
       - {eval_time: 11m, alertname: TrivetQuotaNearlyFull, exp_alerts: []}
+
+  - name: a leader that has compacted early once
+    interval: 1m
+    input_series:
+      - series: trivet_retention_cuts_total{instance="a"}
+        values: 0x4 1x70
+    alert_rule_test:
+      - {eval_time: 4m, alertname: TrivetRetentionCutShort, exp_alerts: []}
+      - eval_time: 6m
+        alertname: TrivetRetentionCutShort
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations:
+              summary: a has compacted history early, as a member needed the space
+              runbook: docs/troubleshooting.md#space-is-short
+      - {eval_time: 70m, alertname: TrivetRetentionCutShort, exp_alerts: []}

@@ -71,7 +71,7 @@ final class Serving {
         HttpServer http = listeners.http;
         ExecutorService workers = listeners.workers;
         CompactionTask retention =
-                local.opened(new CompactionTask(scheduler, raft.log(), store, config.retention(), raft));
+                local.opened(new CompactionTask(scheduler, raft.log(), store, config.retention(), raft, metrics));
         ExpiryTask expiry = local.opened(new ExpiryTask(scheduler, raft.log(), store, metrics));
         ClusterService cluster = new ClusterService(
                 scheduler, config, raft.log(), raft.cluster(), raft.takeovers(), workers, store, raft::hang);

@@ -194,6 +194,14 @@ final class AlertRules {
                     ZERO,
                     SPACE,
                     "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its data"),
+            new AlertRule(
+                    "TrivetRetentionCutShort",
+                    WARNING,
+                    over(ofHours(1), Kind.INCREASE, Selector.of("trivet.retention.cuts"))
+                            .above(0),
+                    ZERO,
+                    SPACE,
+                    "{{ $labels.instance }} has compacted history early, as a member needed the space"),
             // Every token sees the alerts, so this one names no prefix.
             new AlertRule(
                     "TrivetQuotaNearlyFull",

@@ -1,9 +1,11 @@
 package io.trivet.server.service;
 
+import io.micrometer.core.instrument.Counter;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
@@ -44,6 +46,7 @@ public final class CompactionTask implements AutoCloseable {
     private final RevisionAges ages;
     private final SpaceLeft space;
     private final TimerThread timer;
+    private final Counter cuts;
     private @Nullable Deadline nextWarning;
 
     /** When the store is to note its revision again; null until this node has had that done as the leader. */
@@ -57,7 +60,12 @@ public final class CompactionTask implements AutoCloseable {
 
     /** Compacts nothing until it is started. */
     public CompactionTask(
-            Scheduler scheduler, ReplicatedLog log, Store store, NodeConfig.Retention policy, SpaceLeft space) {
+            Scheduler scheduler,
+            ReplicatedLog log,
+            Store store,
+            NodeConfig.Retention policy,
+            SpaceLeft space,
+            Metrics metrics) {
         this.scheduler = scheduler;
         this.log = log;
         this.store = store;
@@ -65,6 +73,8 @@ public final class CompactionTask implements AutoCloseable {
         this.policy = policy;
         this.ages = new RevisionAges(policy.minAge());
         this.space = space;
+        this.cuts = metrics.counter(
+                "trivet.retention.cuts", "Compactions that this leader began early, as a member needed the space");
     }
 
     public void start() {
@@ -117,6 +127,7 @@ public final class CompactionTask implements AutoCloseable {
         long byPolicy = Math.min(revision - policy.revisions(), Math.max(old, notedOld()));
         long bySpace = goalForSpace();
         if (bySpace > Math.max(byPolicy, store.compactedRevision())) {
+            cuts.increment();
             warnOfShortRetention(bySpace, revision);
         }
         return Math.max(byPolicy, bySpace);

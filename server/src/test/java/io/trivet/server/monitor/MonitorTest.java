@@ -430,6 +430,7 @@ class MonitorTest {
         b.gauge(QUOTA, 1);
         b.metrics.counter("trivet.snapshot.failures", "").increment();
         b.metrics.counter("trivet.heap.full", "").increment();
+        b.metrics.counter("trivet.retention.cuts", "").increment();
         b.metrics.counter("trivet.audit.lines", "", "result", "dropped").increment();
         for (int round = 0; round < 36; round++) {
             List.of(401, 429, 503).forEach(status -> b.answer(2, "GET", "/get", status, ofMillis(1)));

@@ -1,10 +1,12 @@
 package io.trivet.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.AccountChange;
@@ -28,6 +30,9 @@ class CompactionTaskTest {
 
     @AutoClose
     private Store store;
+
+    @AutoClose
+    private final Metrics metrics = new Metrics();
 
     private AppliedLog log;
     private long compactionGoal;
@@ -90,6 +95,7 @@ class CompactionTaskTest {
         try (RecordedLog logged = new RecordedLog(CompactionTask.class)) {
             compact(Duration.ofMinutes(5), true);
             assertEquals(1_000, store.compactedRevision());
+            assertTrue(metrics.scrape().contains("\ntrivet_retention_cuts_total 1.0"));
             assertEquals(
                     List.of("retention is cut short, as n2 needs the space: only the last 4001 revisions stay readable;"
                             + " trivet usage shows what fills the store"),
@@ -147,7 +153,7 @@ class CompactionTaskTest {
         log.now = now + time.minusMinutes(minutes).toMillis();
         ManualScheduler clock = new ManualScheduler();
         NodeConfig.Retention policy = new NodeConfig.Retention(100, minAge, Duration.ofMinutes(1));
-        try (CompactionTask retention = new CompactionTask(clock, log, store, policy, new Space(0, ""))) {
+        try (CompactionTask retention = new CompactionTask(clock, log, store, policy, new Space(0, ""), metrics)) {
             retention.start();
             for (int minute = 0; minute < minutes; minute++) {
                 log.now += Duration.ofMinutes(1).toMillis();
@@ -161,8 +167,8 @@ class CompactionTaskTest {
     private void compact(Duration minAge, boolean leader) {
         NodeConfig.Retention policy = new NodeConfig.Retention(100, minAge, Duration.ofSeconds(1));
         log.leader = leader;
-        try (CompactionTask retention =
-                new CompactionTask(SystemScheduler.INSTANCE, log, store, policy, new Space(compactionGoal, "n2"))) {
+        try (CompactionTask retention = new CompactionTask(
+                SystemScheduler.INSTANCE, log, store, policy, new Space(compactionGoal, "n2"), metrics)) {
             retention.compact().join();
         }
     }

@@ -65,7 +65,7 @@ public record SimulatedNode(
         ReadService reads = new ReadService(access);
         WriteService writes = new WriteService(access, 1 << 20);
         ListService lists = new ListService(scheduler, access, store, 2);
-        new CompactionTask(scheduler, log, store, RETENTION, new Space(0, "")).start();
+        new CompactionTask(scheduler, log, store, RETENTION, new Space(0, ""), METRICS).start();
         new ExpiryTask(scheduler, log, store, METRICS).start();
         WaitService waits = new WaitService(scheduler, access, reads, store, workers, LIMIT, METRICS);
         LockService locks = new LockService(scheduler, access, reads, writes, log, store, workers, LIMIT, METRICS);
