@@ -40,6 +40,6 @@ public record UsageReport(
      */
     public record Retention(long revisionsLeft, Duration minAge) {}
 
-    /** The size of the store's files on this node, and its limit. */
+    /** The size of the store's files on this node as its limit counts it, without idempotency keys, and that limit. */
     public record Files(long bytes, long maxBytes) {}
 }

@@ -93,7 +93,8 @@ public final class UsageService implements AutoCloseable {
                 new UsageReport.Retention(Math.max(0, left), policy.minAge()),
                 query.readsAll()
                         ? new UsageReport.Files(
-                                store.figures().tableBytes(), config.limits().maxStoreBytes())
+                                Math.max(0, store.figures().tableBytes() - store.outcomeBytes()),
+                                config.limits().maxStoreBytes())
                         : null);
     }
 
