@@ -413,4 +413,11 @@ final class Model {
                 old.contentType(),
                 old.value());
     }
+
+    /** The bytes of a key of {@link #keys}. */
+    static byte[] bytes(ByteBuffer key) {
+        byte[] bytes = new byte[key.capacity()];
+        key.get(0, bytes);
+        return bytes;
+    }
 }

@@ -22,8 +22,7 @@ final class ModelHistory {
         TreeMap<ChangePosition, Item> items = new TreeMap<>(
                 Comparator.comparingLong(ChangePosition::revision).thenComparingInt(ChangePosition::ordinal));
         model.keys.forEach((wrapped, versions) -> {
-            byte[] key = new byte[wrapped.capacity()];
-            wrapped.get(0, key);
+            byte[] key = Model.bytes(wrapped);
             for (Model.Version version : versions) {
                 if (version.revision() > model.compacted && request.range().contains(key)) {
                     KeyRecord record = version.record();

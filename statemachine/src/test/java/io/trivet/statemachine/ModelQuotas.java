@@ -90,8 +90,7 @@ final class ModelQuotas {
         model.keys.forEach((key, versions) -> {
             KeyRecord record = versions.getLast().record();
             if (record != null) {
-                byte[] bytes = new byte[key.capacity()];
-                key.get(0, bytes);
+                byte[] bytes = Model.bytes(key);
                 sizes.put(bytes, (long) bytes.length + record.value().length);
             }
         });
