@@ -231,8 +231,8 @@ public final class StorageSpace implements AutoCloseable {
     public Duration check() {
         Inodes files = inodes.refresh();
         StoreFigures figures = store.figures();
-        long outcomes = store.outcomeBytes(); // they have limits of their own, and no client can delete them
-        SpaceLimits bounds = SpaceLimits.of(limits, disk).except(outcomes);
+        long uncounted = store.idempotencyBytes(); // these keys have their own limits, and no client can delete them
+        SpaceLimits bounds = SpaceLimits.of(limits, disk).except(uncounted);
         long taken = figures.tableBytes();
         storeBytes = taken;
         long kept = bounds.reserveBeside(taken);
@@ -240,7 +240,7 @@ public final class StorageSpace implements AutoCloseable {
         long free = freeBytes();
         long max = bounds.maxStore();
         boolean wasShort = !shortage.isEmpty();
-        String exceeded = exceededLimit(taken - outcomes, free, kept, wasShort);
+        String exceeded = exceededLimit(taken - uncounted, free, kept, wasShort);
         boolean isDiskTight = bounds.isDiskTight(taken, free);
         long space = isDiskTight ? spaceForStore(taken, free, kept) : taken + free;
         boolean isNear = isDiskTight || taken > bounds.largestWithHistory(space);

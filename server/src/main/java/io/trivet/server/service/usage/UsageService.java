@@ -93,7 +93,7 @@ public final class UsageService implements AutoCloseable {
                 new UsageReport.Retention(Math.max(0, left), policy.minAge()),
                 query.readsAll()
                         ? new UsageReport.Files(
-                                Math.max(0, store.figures().tableBytes() - store.outcomeBytes()),
+                                Math.max(0, store.figures().tableBytes() - store.idempotencyBytes()),
                                 config.limits().maxStoreBytes())
                         : null);
     }
