@@ -90,7 +90,7 @@ backups:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 512Mi}
 
-# Continuous, encrypted backup: see docs/backup.md.
+# Continuous, encrypted backup: see docs/archive.md.
 archive:
   enabled: false
   # s3://BUCKET/PREFIX, or a directory in extraVolumeMounts.

@@ -120,7 +120,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The archive may lack the writes of the last {{ $value | humanizeDuration }}"
-          runbook: docs/backup.md#the-archive-is-behind
+          runbook: docs/archive.md#the-archive-is-behind
       - alert: TrivetAuditFails
         expr: trivet_audit_failing == 1
         for: 1m

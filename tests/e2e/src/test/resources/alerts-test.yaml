@@ -108,7 +108,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: The archive may lack the writes of the last 7m 0s
-              runbook: docs/backup.md#the-archive-is-behind
+              runbook: docs/archive.md#the-archive-is-behind
       - eval_time: 395m
         alertname: TrivetBackupMissing
         exp_alerts:
@@ -134,7 +134,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: The archive may lack the writes of the last 8m 0s
-              runbook: docs/backup.md#the-archive-is-behind
+              runbook: docs/archive.md#the-archive-is-behind
       - {eval_time: 12m, alertname: TrivetArchiveBehind}
 
   - name: an archive is lost after 20 minutes, b has missed reports, and the clock of c is ahead
@@ -156,7 +156,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: The archive may lack the writes of the last 7m 0s
-              runbook: docs/backup.md#the-archive-is-behind
+              runbook: docs/archive.md#the-archive-is-behind
 
   - name: a keeps up, b is cut off, c has never answered, and d is behind for a moment
     interval: 1m

@@ -46,7 +46,7 @@ class AlertsFileTest {
 
     /** The page of the manual that has the rule's heading, and all the steps. */
     private static String runbook(AlertRule rule) {
-        return rule.name().equals("TrivetArchiveBehind") ? "backup.md" : "troubleshooting.md";
+        return rule.name().equals("TrivetArchiveBehind") ? "archive.md" : "troubleshooting.md";
     }
 
     @Test

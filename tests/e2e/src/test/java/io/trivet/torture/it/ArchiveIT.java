@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of docs/backup.md for archives, with real nodes and a real S3 server. */
+/** The commands of docs/archive.md, with real nodes and a real S3 server. */
 @Tag("gate:backup")
 class ArchiveIT {
     private static final String SECRET = "a planted secret";
@@ -58,7 +58,7 @@ class ArchiveIT {
     }
 
     private Page page(String heading) {
-        Page page = Page.section("docs/backup.md", heading);
+        Page page = Page.section("docs/archive.md", heading);
         for (String file : List.of("key.txt", "before.trivet", "shop.ndjson")) {
             page = page.replace(file, directory.resolve(file).toString());
         }
@@ -151,7 +151,7 @@ class ArchiveIT {
             assertEquals("new", text(cluster, "shop/after-an-election"));
             assertEquals("newest", text(cluster, "shop/without-an-archiver"));
             assertEquals("stays", text(cluster, "other"));
-            assertFalse(run(page("Archive continuously"), 2).contains("gap:"));
+            assertFalse(run(page("Verify the archive"), 0).contains("gap:"));
 
             variables.put("AWS_SECRET_ACCESS_KEY", "wrong");
             Tool refused = archive("run", "--unencrypted");
@@ -213,7 +213,7 @@ class ArchiveIT {
                             .lines()
                             .filter(line -> line.startsWith("timeline"))
                             .count());
-            run(page("Archive continuously"), 2);
+            run(page("Verify the archive"), 0);
         }
     }
 
