@@ -1,13 +1,11 @@
 package io.trivet.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.http.CallResult;
+import io.trivet.client.http.JsonCodec;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -23,44 +21,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts between the API's JSON and this client's types. */
 final class Json {
-    /** A value has up to 16 MiB, and a third more in base64. */
-    private static final int MAX_TEXT = 24 << 20;
-
-    /** The mapper's errors must not quote a body, which may contain a secret. */
-    private static final ObjectMapper MAPPER =
-            new ObjectMapper(factory().disable(JsonParser.Feature.INCLUDE_SOURCE_IN_LOCATION));
-
     /** Matches paths with empty or dot segments, which proxies normalize. */
     private static final Pattern CHANGED_BY_PROXIES = Pattern.compile("^/|//|(^|/)\\.\\.?(/|$)");
 
     private Json() {}
 
-    private static JsonFactory factory() {
-        try {
-            return Constraints.factory();
-        } catch (NoClassDefFoundError e) { // Jackson before 2.15 reads texts of any length
-            return new JsonFactory();
-        }
-    }
-
-    /** A separate class, because it cannot be loaded with older versions of Jackson. */
-    private static final class Constraints {
-        static JsonFactory factory() {
-            return JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxStringLength(MAX_TEXT)
-                            .build())
-                    .build();
-        }
-    }
-
     static ObjectNode object() {
-        return MAPPER.createObjectNode();
+        return JsonNodeFactory.instance.objectNode();
     }
 
     static byte[] bytes(ObjectNode json) {
         try {
-            return MAPPER.writeValueAsBytes(json);
+            return JsonCodec.write(json);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("a text has half of a surrogate pair", e);
         }
@@ -68,7 +40,7 @@ final class Json {
 
     static JsonNode parse(byte[] json) {
         try {
-            return MAPPER.readTree(json);
+            return JsonCodec.read(json);
         } catch (IOException e) {
             throw new TrivetException("what responds is no Trivet node", 200, "", e);
         }
@@ -182,7 +154,7 @@ final class Json {
     }
 
     static @Nullable Instant instant(@Nullable String text) {
-        return text == null ? null : Instant.parse(text);
+        return text == null ? null : Instants.parse(text);
     }
 
     /** Parses a remaining time, which the API always gives in milliseconds. */

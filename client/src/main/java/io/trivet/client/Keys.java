@@ -23,10 +23,17 @@ import java.nio.charset.StandardCharsets;
 public final class Keys {
     private static final int ESCAPE = 0xDC00;
 
+    /** What a string gets in place of bytes that are not UTF-8. */
+    private static final int REPLACEMENT = 0xFFFD;
+
     private Keys() {}
 
     /** Returns the string for a key's bytes. */
     public static String of(byte[] key) {
+        String text = new String(key, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) < 0) {
+            return text;
+        }
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(key);
         CharBuffer out = CharBuffer.allocate(key.length);
@@ -68,6 +75,13 @@ public final class Keys {
 
     /** Returns whether a key's bytes are valid UTF-8. */
     public static boolean isText(String key) {
-        return key.codePoints().noneMatch(Keys::isSurrogate);
+        for (int i = 0; i < key.length(); ) {
+            int character = key.codePointAt(i);
+            if (isSurrogate(character)) {
+                return false;
+            }
+            i += Character.charCount(character);
+        }
+        return true;
     }
 }

@@ -1,7 +1,7 @@
 package io.trivet.client.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.trivet.client.http.wire.BodyStream;
 import io.trivet.client.http.wire.Response;
@@ -39,7 +39,6 @@ public record CallResult(
         @Nullable Throwable cause,
         boolean isUnsure,
         Map<URI, Throwable> silent) {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpHeaders NO_HEADERS = HttpHeaders.of(Map.of(), (name, value) -> true);
 
     /** The error codes that a retry with the same key would get too, like 2xx and 412. */
@@ -80,7 +79,7 @@ public record CallResult(
         String type = response.headers().firstValue("Content-Type").orElse("");
         if (type.startsWith("application/problem+json")) {
             try {
-                return JSON.readTree(response.body());
+                return JsonCodec.read(response.body());
             } catch (IOException e) { // a proxy has truncated it
                 return MissingNode.getInstance();
             }
@@ -95,7 +94,8 @@ public record CallResult(
 
     /** Returns this error with another code. */
     CallResult withCode(String code) {
-        JsonNode renamed = JSON.createObjectNode().put("code", code).put("detail", detail());
+        JsonNode renamed =
+                JsonNodeFactory.instance.objectNode().put("code", code).put("detail", detail());
         return new CallResult(node, status, headers, body, stream, renamed, cause, isUnsure, silent);
     }
 
