@@ -16,14 +16,17 @@ fail() {
 
 # Sets java to the one to run. A package may have brought its own.
 find_java() {
-  local home=${JAVA_HOME:-} version
+  local home=${JAVA_HOME:-} version='' line
   if [ -x "$root/runtime/bin/java" ]; then home=$root/runtime; fi
-  java=$(command -v "${home:+$home/bin/}java") ||
+  java=$home/bin/java
+  [[ -n $home && -x $java ]] || java=$(command -v "${home:+$home/bin/}java") ||
     fail "there is no java${home:+ in JAVA_HOME, which is $home}; install a JDK, 25 or newer"
   [[ $root != *:* ]] || fail "$root has a colon in its name, which ends a path for Java; rename the directory"
   # Most say their version in a file, which is quicker than to ask.
-  version=$(readlink -f "$java")
-  version=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "${version%/bin/java}/release" 2> /dev/null) || true
+  [ -n "$home" ] || home=$(readlink -f "$java")
+  while read -r line; do
+    if [[ $line =~ ^JAVA_VERSION=\"(.*)\" ]]; then version=${BASH_REMATCH[1]}; fi
+  done 2> /dev/null < "${home%/bin/java}/release" || true
   [ -n "$version" ] || version=$("$java" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p') || true
   if [[ $version =~ ^[0-9]+ ]] && [ "${BASH_REMATCH[0]}" -lt 25 ]; then
     fail "$java is Java $version; install a JDK, 25 or newer, and set JAVA_HOME to its directory"

@@ -132,6 +132,22 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- So that the class archives can hold picocli. -->
+            <id>raise-class-versions</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>package</phase>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>src/build/ClassVersions.java</argument>
+                <argument>${project.build.directory}/lib/picocli-${picocli.version}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- After the JARs: tells bin/trivet that the build is complete, and when. -->
             <id>mark-as-built</id>
             <goals>

@@ -78,6 +78,7 @@ class LinksTest {
     /** Users keep their copies of {@code conf/alerts.yaml}. */
     @Test
     void when_aReleasedAlertNamesAnAnchor_then_itStays() throws IOException {
+        assertTrue(anchors(ROOT.resolve("docs/backup.md")).contains("the-archive-is-behind"));
         List<String> released = new ArrayList<>(List.of(
                 "a-certificate-ends",
                 "a-member-is-behind",

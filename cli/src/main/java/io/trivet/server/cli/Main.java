@@ -55,7 +55,8 @@ import picocli.CommandLine.Model.CommandSpec;
             DebugCommand.class,
             CompletionCommand.class,
             ClusterScriptCommand.class,
-            TrainingCommand.class
+            TrainingCommand.class,
+            ToolTrainingCommand.class
         },
         footer = {
             "",
@@ -154,27 +155,27 @@ public final class Main extends CommandGroup {
      * most of them.
      */
     private static CommandLine commandLine(Terminal terminal, String... arguments) {
-        List<Object> withTerminal = new ArrayList<>(RecordCommands.of(terminal));
-        withTerminal.addAll(ChangeCommands.of(terminal));
-        withTerminal.addAll(FollowCommands.of(terminal));
-        withTerminal.addAll(TeamCommands.of(terminal));
-        withTerminal.add(new ExportCommand(terminal));
-        withTerminal.add(new ImportCommand(terminal));
-        withTerminal.add(new UsageCommand(terminal));
-        withTerminal.add(new TakeoverCommand(terminal));
+        CommandFactory factory = new CommandFactory(terminal);
+        List<Class<?>> withTerminal = new ArrayList<>(RecordCommands.ALL);
+        withTerminal.addAll(ChangeCommands.ALL);
+        withTerminal.addAll(FollowCommands.ALL);
+        withTerminal.addAll(TeamCommands.ALL);
+        withTerminal.addAll(
+                List.of(ExportCommand.class, ImportCommand.class, UsageCommand.class, TakeoverCommand.class));
         String named = arguments.length > 0 ? arguments[0] : "";
-        for (Object command : withTerminal) {
-            if (name(command.getClass()).equals(named)) {
-                return alone(command).setExpandAtFiles(false); // an argument @FILE is for the command, such as put
+        for (Class<?> command : withTerminal) {
+            if (name(command).equals(named)) {
+                return alone(command, factory)
+                        .setExpandAtFiles(false); // an argument @FILE is for the command, such as put
             }
         }
         for (Class<?> command : Main.class.getAnnotation(Command.class).subcommands()) {
             boolean describesAll = command == CompletionCommand.class;
             if (name(command).equals(named) && !describesAll) {
-                return alone(command);
+                return alone(command, factory);
             }
         }
-        CommandLine all = new CommandLine(new Main());
+        CommandLine all = new CommandLine(new Main(), factory);
         withTerminal.forEach(all::addSubcommand);
         return all;
     }
@@ -183,8 +184,8 @@ public final class Main extends CommandGroup {
         return command.getAnnotation(Command.class).name();
     }
 
-    private static CommandLine alone(Object command) {
-        return new CommandLine(CommandSpec.create().name("trivet")).addSubcommand(command);
+    private static CommandLine alone(Class<?> command, CommandFactory factory) {
+        return new CommandLine(CommandSpec.create().name("trivet"), factory).addSubcommand(command);
     }
 
     /**

@@ -20,8 +20,6 @@ import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +36,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code trivet training-run}: starts three nodes in this process, on free ports of the loopback interface. They form a
- * cluster, serve a {@link Load} and a few commands, and stop. The build uses this: the JVM archives the classes that
+ * cluster, serve a {@link Load}, and stop. The build uses this: the JVM archives the classes that
  * were loaded (JEP 483), and the profiles of their methods (JEP 515). {@code bin/trivet} starts a node
  * from that archive. As the nodes share one JVM, it profiles the work of both a leader and a follower.
  */
@@ -72,11 +70,11 @@ final class TrainingCommand implements Callable<Integer> {
                 cluster.start(cluster.configure(id, NODES, settings));
             }
             cluster.awaitReady();
-            run(
-                    NODES.stream()
-                            .map(id -> URI.create("http://" + cluster.member(id).http()))
-                            .toList(),
-                    certificates.sockets());
+            List<URI> addresses = NODES.stream()
+                    .map(id -> URI.create("http://" + cluster.member(id).http()))
+                    .toList();
+            run(addresses, certificates.sockets());
+            trainTools(addresses, certificates.options());
         } finally {
             Disk.deleteTree(directory);
         }
@@ -94,25 +92,22 @@ final class TrainingCommand implements Callable<Integer> {
             Callable<?> transfer = () -> retried(Executors.callable(() -> client.transferLeadership(leaders.next())));
             transfer.call(); // this one may lead already, but the next does not
             new Load(addresses, tls, token).run(Duration.ofSeconds(seconds), transfer);
-            client.put("training", "some text");
             client.backup(OutputStream.nullOutputStream());
         }
-        String node = addresses.get(0).getAuthority();
-        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-        Main.run(nowhere, nowhere, "status", "--endpoint", node); // the tools start more quickly too
-        trainCommands(node);
     }
 
-    /**
-     * Runs {@code get} through {@code bin/trivet}, which creates from it the separate class archive for the key
-     * commands.
-     */
-    private static void trainCommands(String node) throws IOException, InterruptedException, ClusterException {
+    /** Runs {@link ToolTrainingCommand} through {@code bin/trivet}, which makes the other commands' archive from it. */
+    private static void trainTools(List<URI> addresses, List<String> tls)
+            throws IOException, InterruptedException, ClusterException {
         String program = System.getenv("TRIVET_TRAINING");
         if (program == null) {
             return;
         }
-        ProcessBuilder command = new ProcessBuilder(program, "get", "training", "--endpoint", node);
+        ProcessBuilder command = new ProcessBuilder(program, ToolTrainingCommand.NAME);
+        tls.forEach(option -> command.command().add("--tls=" + option));
+        addresses.subList(0, GUARDED).forEach(node -> command.command().add(node.toString()));
+        command.environment().keySet().removeIf(name -> name.startsWith("TRIVET_")); // such as the builder's own token
+        command.environment().put("TRIVET_TRAINING", program);
         command.environment().put("TRIVET_BUILD", "never");
         if (command.inheritIO().start().waitFor() != 0) {
             throw new ClusterException("this fails: " + String.join(" ", command.command()));

@@ -29,15 +29,23 @@ public final class Text {
     }
 
     private static String visible(String text, String allowed, IntFunction<String> escape) {
-        StringBuilder visible = new StringBuilder(text.length());
-        text.codePoints().forEach(character -> {
-            if (allowed.indexOf(character) >= 0 || isHarmless(character)) {
-                visible.appendCodePoint(character);
-            } else {
-                visible.append(escape.apply(character));
+        StringBuilder visible = new StringBuilder(0);
+        int copied = 0;
+        for (int i = 0; i < text.length(); ) {
+            int character = text.codePointAt(i);
+            int next = i + Character.charCount(character);
+            if (!isPrintableAscii(character) && !isHarmless(character) && allowed.indexOf(character) < 0) {
+                visible.append(text, copied, i).append(escape.apply(character));
+                copied = next;
             }
-        });
-        return visible.toString();
+            i = next;
+        }
+        return copied == 0 ? text : visible.append(text, copied, text.length()).toString();
+    }
+
+    /** Spares most characters the lookup of their type. */
+    private static boolean isPrintableAscii(int character) {
+        return character >= ' ' && character <= '~';
     }
 
     private static boolean isHarmless(int character) {

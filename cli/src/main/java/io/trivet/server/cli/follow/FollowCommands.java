@@ -1,14 +1,11 @@
 package io.trivet.server.cli.follow;
 
-import io.trivet.server.cli.records.Terminal;
 import java.util.List;
 
 /** All commands of this package. */
 public final class FollowCommands {
-    private FollowCommands() {}
+    /** In the order of the help. */
+    public static final List<Class<?>> ALL = List.of(MirrorCommand.class, ExecCommand.class);
 
-    /** Creates the commands, in the order in which they are added to the command line. */
-    public static List<Object> of(Terminal terminal) {
-        return List.of(new MirrorCommand(terminal), new ExecCommand(terminal));
-    }
+    private FollowCommands() {}
 }

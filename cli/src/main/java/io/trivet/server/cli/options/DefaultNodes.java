@@ -1,8 +1,8 @@
 package io.trivet.server.cli.options;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.client.http.CallResult;
+import io.trivet.client.http.JsonCodec;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any program may be listening on a port. So the token goes only to the first node, and to the members that it lists.
  */
-final class DefaultNodes {
+public final class DefaultNodes {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private DefaultNodes() {}
 
     /** Two ports that may belong to different clusters. */
-    static final class AmbiguousException extends Exception {
+    public static final class AmbiguousException extends Exception {
         private AmbiguousException(Port one, Port other) {
             super((other.cluster() == null ? "there may be" : "there are") + " several clusters on the default ports: "
                     + one + " and " + other + "; choose with --endpoint or TRIVET_ENDPOINT");
@@ -44,7 +44,7 @@ final class DefaultNodes {
         static @Nullable Cluster of(CallResult response) {
             JsonNode json;
             try {
-                json = new ObjectMapper().readTree(response.body());
+                json = JsonCodec.read(response.body());
             } catch (IOException e) {
                 return null;
             }
@@ -105,7 +105,7 @@ final class DefaultNodes {
      *
      * @param token empty if there is none
      */
-    static List<URI> among(List<URI> candidates, String token) throws AmbiguousException {
+    public static List<URI> among(List<URI> candidates, String token) throws AmbiguousException {
         List<URI> open = candidates.stream().filter(DefaultNodes::isOpen).toList();
         if (open.size() <= 1) {
             return open;

@@ -31,7 +31,7 @@ public record LocaleCharset(Charset charset) {
 
     /** The bytes that name a key in an argument; null if the charset has none. */
     public byte @Nullable [] encodeKey(String key) {
-        if (equals(UTF_8)) {
+        if (isUtf8()) {
             return Keys.bytes(key);
         }
         return has(key) ? key.getBytes(charset) : null;
@@ -51,7 +51,7 @@ public record LocaleCharset(Charset charset) {
 
     /** Whether a text has one of the escapes that {@link #encode} writes. */
     boolean hasEscape(String text) {
-        return !equals(UTF_8)
+        return !isUtf8()
                 && ESCAPE.matcher(text)
                         .results()
                         .anyMatch(escape -> !has(Character.toString(Integer.parseInt(escape.group(1), 16))));
@@ -68,13 +68,17 @@ public record LocaleCharset(Charset charset) {
                 && other.codePoints().count() < argument.codePoints().count();
     }
 
+    private boolean isUtf8() {
+        return charset.equals(StandardCharsets.UTF_8);
+    }
+
     /** An encoder alone cannot tell: some map two characters to the same bytes. */
     private boolean has(String text) {
         return new String(text.getBytes(charset), charset).equals(text);
     }
 
     private String escape(String text) {
-        if (equals(UTF_8) || has(text)) {
+        if (isUtf8() || has(text)) {
             return text;
         }
         StringBuilder escaped = new StringBuilder();

@@ -1,6 +1,7 @@
 package io.trivet.server.cli.records;
 
 import io.trivet.client.KeyValue;
+import io.trivet.client.Page;
 import io.trivet.client.Range;
 import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.options.FlagConverter;
@@ -9,7 +10,7 @@ import io.trivet.server.failure.ExitCode;
 import io.trivet.server.text.Text;
 import java.io.IOException;
 import java.util.Iterator;
-import java.util.stream.Stream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -71,42 +72,50 @@ final class ListCommand extends RecordCommand {
     protected ExitCode run(TrivetClient client) throws IOException {
         Form chosen = form == null ? new Form() : form;
         Tree tree = new Tree();
-        try (Stream<KeyValue> records = records(client, chosen.isKeys || chosen.isNull)) {
-            for (Iterator<KeyValue> all = records.iterator(); all.hasNext(); ) {
-                KeyValue record = all.next();
-                if (chosen.isKeys || chosen.isNull) {
-                    write(record.key(), chosen.isNull ? '\0' : '\n');
-                } else if (chosen.isJson) {
-                    terminal.printJson(KeyValueJson.of(record));
-                } else if (chosen.isTree) {
-                    Iterator<String> lines = tree.lines(record.key(), "  " + terminal.shortLine(record.value()))
-                            .iterator();
-                    while (lines.hasNext()) {
-                        terminal.println(lines.next());
-                    }
-                } else {
-                    terminal.println(Text.line(record.key()) + "\t" + terminal.shortLine(record.value()));
-                }
+        Page page = firstPage(client, chosen.isKeys || chosen.isNull);
+        long left = limit;
+        while (true) {
+            List<KeyValue> records = page.items();
+            for (KeyValue record : records.subList(0, (int) Math.min(left, records.size()))) {
+                print(record, chosen, tree);
             }
+            left -= records.size();
+            if (left <= 0 || !page.hasMore()) {
+                return ExitCode.OK;
+            }
+            page = client.next(page);
         }
-        return ExitCode.OK;
     }
 
-    private Stream<KeyValue> records(TrivetClient client, boolean keysOnly) {
-        Range range = prefix.isEmpty() ? Range.all() : Range.prefix(prefix);
-        return client.stream(range, options -> {
-                    options.limit((int) Math.min(PAGE, limit));
-                    if (keysOnly) {
-                        options.keysOnly();
-                    }
-                    if (isReverse) {
-                        options.reverse();
-                    }
-                    if (revision != null) {
-                        options.revision(revision);
-                    }
-                })
-                .limit(limit);
+    private Page firstPage(TrivetClient client, boolean keysOnly) {
+        return client.list(prefix.isEmpty() ? Range.all() : Range.prefix(prefix), options -> {
+            options.limit((int) Math.min(PAGE, limit));
+            if (keysOnly) {
+                options.keysOnly();
+            }
+            if (isReverse) {
+                options.reverse();
+            }
+            if (revision != null) {
+                options.revision(revision);
+            }
+        });
+    }
+
+    private void print(KeyValue record, Form chosen, Tree tree) throws IOException {
+        if (chosen.isKeys || chosen.isNull) {
+            write(record.key(), chosen.isNull ? '\0' : '\n');
+        } else if (chosen.isJson) {
+            terminal.printJson(KeyValueJson.of(record));
+        } else if (chosen.isTree) {
+            Iterator<String> lines = tree.lines(record.key(), "  " + terminal.shortLine(record.value()))
+                    .iterator();
+            while (lines.hasNext()) {
+                terminal.println(lines.next());
+            }
+        } else {
+            terminal.println(Text.line(record.key()) + "\t" + terminal.shortLine(record.value()));
+        }
     }
 
     /** A program takes each line for a key. So a key that it would read as another one ends the list. */

@@ -4,18 +4,16 @@ import java.util.List;
 
 /** All commands of this package. */
 public final class RecordCommands {
-    private RecordCommands() {}
+    /** In the order of the help. */
+    public static final List<Class<?>> ALL = List.of(
+            GetCommand.class,
+            PutCommand.class,
+            DeleteCommand.class,
+            ListCommand.class,
+            WatchCommand.class,
+            TxnCommand.class,
+            LockCommand.class,
+            EditCommand.class);
 
-    /** Creates the commands, in the order in which they are added to the command line. */
-    public static List<Object> of(Terminal terminal) {
-        return List.of(
-                new GetCommand(terminal),
-                new PutCommand(terminal),
-                new DeleteCommand(terminal),
-                new ListCommand(terminal),
-                new WatchCommand(terminal),
-                new TxnCommand(terminal),
-                new LockCommand(terminal),
-                new EditCommand(terminal));
-    }
+    private RecordCommands() {}
 }

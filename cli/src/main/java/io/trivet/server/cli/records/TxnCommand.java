@@ -36,7 +36,7 @@ final class TxnCommand extends RecordCommand {
     protected ExitCode run(TrivetClient client) throws IOException {
         byte[] request = input(transaction);
         String response = client.transact(request);
-        ObjectMapper mapper = new ObjectMapper(); // not a constant: every run instantiates all commands
+        ObjectMapper mapper = new ObjectMapper();
         JsonNode json = mapper.readTree(response);
         boolean hasSucceeded = json.path("succeeded").asBoolean();
         ExitCode code = decide(hasSucceeded ? ExitCode.OK : ExitCode.NEGATIVE);

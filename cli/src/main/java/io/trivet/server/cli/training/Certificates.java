@@ -38,6 +38,11 @@ public final class Certificates {
                 "raft.tls.ca=" + authority);
     }
 
+    /** A command's TLS options. */
+    public List<String> options() {
+        return List.of("--ca=" + authority, "--cert=" + certificate, "--key=" + key);
+    }
+
     /** The factory for a client's TLS connections. */
     public SocketFactory sockets() throws TlsException {
         return KeyMaterial.read(certificate, key, authority).context().getSocketFactory();
