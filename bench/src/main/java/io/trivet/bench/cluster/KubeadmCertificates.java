@@ -49,6 +49,17 @@ public final class KubeadmCertificates {
         return Map.of("http.tls", section("server", "client_ca"), "raft.tls", section("peer", "ca"));
     }
 
+    /** The environment in which {@code bin/trivet} and {@code etcdctl} are clients. */
+    public Map<String, String> variables() {
+        return Map.of(
+                "TRIVET_CA", certificate("ca"),
+                "TRIVET_CERT", certificate(CLIENT),
+                "TRIVET_KEY", key(CLIENT),
+                "ETCDCTL_CACERT", certificate("ca"),
+                "ETCDCTL_CERT", certificate(CLIENT),
+                "ETCDCTL_KEY", key(CLIENT));
+    }
+
     List<String> etcdOptions() {
         return List.of(
                 "--cert-file=" + certificate("server"),

@@ -1,6 +1,7 @@
 package io.trivet.bench.load;
 
 import io.trivet.bench.load.archive.ArchiveCommand;
+import io.trivet.bench.load.commands.CommandsCommand;
 import io.trivet.bench.load.compare.CompareCommand;
 import io.trivet.bench.load.failover.FailoverCommand;
 import io.trivet.bench.load.large.LargeCommand;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Command;
             WatchCommand.class,
             ArchiveCommand.class,
             FailoverCommand.class,
+            CommandsCommand.class,
             MicroCommand.class
         },
         footer = {
