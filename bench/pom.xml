@@ -72,7 +72,7 @@
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
-      <version>0.8.7</version>
+      <version>0.8.8</version>
       <exclusions>
         <!-- Another set of stubs in the same JAR needs it, and another Netty with it. -->
         <exclusion>
