@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import io.trivet.server.service.ShortTimeouts;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
@@ -91,6 +92,7 @@ final class Serving {
                 listeners.memory,
                 whileServing,
                 metrics);
+        access.countWith(ShortTimeouts.of(config, cluster));
         ReadService reads = new ReadService(access);
         WriteService writes = new WriteService(
                 access, config.limits().maxKeyBytes() + config.limits().maxValueBytes());

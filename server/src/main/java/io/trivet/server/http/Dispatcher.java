@@ -1,5 +1,7 @@
 package io.trivet.server.http;
 
+import io.trivet.server.service.ShortTimeouts;
+import io.undertow.util.AttachmentKey;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest.Wait;
@@ -70,7 +72,7 @@ final class Dispatcher implements HttpHandler {
      */
     private static final ThreadLocal<TurnBudget> LONG_BODIES = ThreadLocal.withInitial(TurnBudget::new);
 
-    private static final int CLIENT_LEFT = 499; // only counted, never sent
+    private static final AttachmentKey<Long> BEGUN = AttachmentKey.create(Long.class);
     private static final Set<HttpString> READ_METHODS = Set.of(Methods.GET, Methods.HEAD, Methods.OPTIONS);
 
     private final Scheduler scheduler;
@@ -85,6 +87,7 @@ final class Dispatcher implements HttpHandler {
     private final @Nullable RequestAudit audit;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final HttpMetrics metrics;
+    private final CountedStatus counted;
     private final CallMetrics etcdCalls;
     private final RequestLoad load;
     private volatile String waitsFor = "has not opened its store and log yet";
@@ -114,6 +117,7 @@ final class Dispatcher implements HttpHandler {
         this.responder = responder;
         this.audit = audit;
         this.metrics = new HttpMetrics(metrics, inFlight);
+        this.counted = new CountedStatus(limits);
         this.etcdCalls = new CallMetrics(metrics);
         this.load = load;
     }
@@ -130,6 +134,11 @@ final class Dispatcher implements HttpHandler {
     /** From now on, calls about data know the cluster incarnation. */
     void guardWith(IncarnationGuard guard) {
         incarnation = guard;
+    }
+
+    /** From now on, a request that its client has cut short does not count as a failure. */
+    void countWith(ShortTimeouts timeouts) {
+        counted.use(timeouts);
     }
 
     /** Serves these routes until {@link #serve} is called. */
@@ -168,6 +177,7 @@ final class Dispatcher implements HttpHandler {
         Flow.begin(exchange, () -> deadline(exchange));
         ClientConnection.requestBegins(exchange);
         long begun = scheduler.nanoTime();
+        exchange.putAttachment(BEGUN, begun);
         load.begins(exchange, begun);
         AccessGuard.begin(exchange);
         String path = rawPath(exchange);
@@ -179,7 +189,7 @@ final class Dispatcher implements HttpHandler {
             origins.check(exchange);
             Response fixed = fixedResponse(exchange, path);
             if (fixed != null) {
-                count(exchange, NO_ROUTE, method, begun);
+                count(exchange, NO_ROUTE, method);
                 sendAtOnce(exchange, fixed);
                 return;
             }
@@ -190,11 +200,11 @@ final class Dispatcher implements HttpHandler {
                 audit.admit(exchange, path, route.write(), route.rule() == Rule.BACKUP);
             }
         } catch (ProblemException problem) {
-            count(exchange, NO_ROUTE, method, begun);
+            count(exchange, NO_ROUTE, method);
             sendAtOnce(exchange, refusal(exchange, problem, !READ_METHODS.contains(exchange.getRequestMethod())));
             return;
         }
-        count(exchange, label(route, exchange.getQueryString()), method, begun);
+        count(exchange, label(route, exchange.getQueryString()), method);
         if (stopping) {
             sendAtOnce(exchange, refusal(exchange, ErrorResponses.stopping(), route.write()));
             return;
@@ -280,7 +290,7 @@ final class Dispatcher implements HttpHandler {
                     AccessGuard.caller(exchange),
                     path,
                     sent,
-                    status(exchange, sent.status()),
+                    CountedStatus.asInOwnApi(exchange, sent.status()),
                     errors,
                     audited -> sendAudited(exchange, audited.equals(sent) ? reserved : audited, isLarge));
         }
@@ -294,16 +304,16 @@ final class Dispatcher implements HttpHandler {
         responder.send(exchange, response);
     }
 
-    /** @param sent the HTTP status of the response */
-    private static int status(HttpServerExchange exchange, int sent) {
-        Integer refusal = exchange.getAttachment(EtcdApi.REFUSAL);
-        return refusal == null ? sent : refusal;
-    }
-
     private Response refusal(HttpServerExchange exchange, Throwable failure, boolean write) {
         responder.mayHold(exchange);
         boolean isForHeap = memory.isHeapFull() && ErrorResponses.isOverload(failure);
-        return errors(exchange, rawPath(exchange)).response(isForHeap ? FailureException.heapFull() : failure, write);
+        Response response = errors(exchange, rawPath(exchange)).response(isForHeap ? FailureException.heapFull() : failure, write);
+        counted.failed(exchange, failure, response, Duration.ofNanos(nanosTaken(exchange)));
+        return response;
+    }
+
+    private long nanosTaken(HttpServerExchange exchange) {
+        return scheduler.nanoTime() - exchange.getAttachment(BEGUN);
     }
 
     private static ErrorFormat errors(HttpServerExchange exchange, String path) {
@@ -319,12 +329,12 @@ final class Dispatcher implements HttpHandler {
         return waits ? route.path() + "?wait" : route.path();
     }
 
-    private void count(HttpServerExchange exchange, String route, String method, long begun) {
-        exchange.setStatusCode(CLIENT_LEFT); // until there is a response
+    private void count(HttpServerExchange exchange, String route, String method) {
+        exchange.setStatusCode(CountedStatus.GAVE_UP); // until there is a response
         RequestEnd.then(exchange, () -> {
             Flow.of(exchange).exchangeCompleted();
             try {
-                ended(exchange, route, method, scheduler.nanoTime() - begun);
+                ended(exchange, route, method, nanosTaken(exchange));
             } catch (RuntimeException | Error e) { // Undertow would close the connection, and lose the response
                 LOG.error("a request was not counted", e);
             }
@@ -334,7 +344,7 @@ final class Dispatcher implements HttpHandler {
     private void ended(HttpServerExchange exchange, String route, String method, long nanos) {
         ClientConnection.requestEnds(exchange);
         inFlight.decrementAndGet();
-        int status = status(exchange, exchange.getStatusCode());
+        int status = CountedStatus.of(exchange);
         metrics.recordResponse(route, method, status, nanos);
         if (status >= 400 && !Routes.isForMonitoring(rawPath(exchange))) {
             load.countRefusal(AccessGuard.caller(exchange), status);

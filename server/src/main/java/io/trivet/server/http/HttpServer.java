@@ -222,6 +222,7 @@ public final class HttpServer {
         routes.addAll(Routes.ofEtcd(services, etcd));
         access.awaitDataOf(services.cluster());
         dispatcher.guardWith(new IncarnationGuard(services));
+        dispatcher.countWith(services.access().shortTimeouts());
         serve(routes);
         probes = Probes.of(services.cluster());
         probeServer.use(probes);

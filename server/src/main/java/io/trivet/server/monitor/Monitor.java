@@ -109,7 +109,7 @@ public final class Monitor implements AutoCloseable {
     private MonitorReport report() {
         Map<String, double[]> values = new HashMap<>();
         MEASURES.forEach(measure ->
-                values.computeIfAbsent(measure.selector().toString(), absent -> metrics.read(measure.selector())));
+                values.computeIfAbsent(measure.selector().toString(), absent -> metrics.read(Selectors.reported(measure))));
         return new MonitorReport(
                 Duration.ofNanos(scheduler.nanoTime() - started).toMillis(), values, load.get());
     }

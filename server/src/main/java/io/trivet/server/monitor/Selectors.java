@@ -27,4 +27,14 @@ final class Selectors {
     static final Selector SYNCS = Selector.of("trivet.log.append");
 
     private Selectors() {}
+
+    /**
+     * The meters from which a node reports a measure. A percentile leaves out the requests whose client has given up or was late
+     * with its body, as the cluster did not decide their duration. That is no part of the measure's selector, by whose text
+     * members of all releases find it in a report.
+     */
+    static Selector reported(Measure measure) {
+        Selector all = measure.selector();
+        return measure.kind() == Measure.Kind.PERCENTILE ? all.whereNot("status", "408|499") : all;
+    }
 }

@@ -127,8 +127,8 @@ public final class ListService implements AutoCloseable {
     /** Lists locks. One list is read at a time, and a few wait for that; more are refused as overloaded. */
     public CompletableFuture<KvLocks> locks(LockQuery query, ReadOptions options, Executor thread) {
         if (!lockLists.tryAcquire()) {
-            return access.counted(CompletableFuture.failedFuture(FailureException.unavailable(
-                    Cause.OVERLOADED, "too many lists of locks are under way on this node")));
+            return access.refuse(FailureException.unavailable(
+                    Cause.OVERLOADED, "too many lists of locks are under way on this node"));
         }
         Deadline deadline = options.deadline(scheduler).latest();
         return access.whenFresh(options, thread, locks, () -> {

@@ -4,7 +4,6 @@ import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure;
-import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.ReplicatedLog;
@@ -180,7 +179,7 @@ public final class LockService implements AutoCloseable {
         @Override
         void attempt() {
             if (client.hasLeft()) { // the queue skips it as soon as its keep-alives stop
-                complete(null, FailureException.unavailable(Cause.STOPPING, "the client has left"));
+                complete(null, WaitingClient.departed());
                 return;
             }
             boolean isLast = waitDeadline.hasPassed();

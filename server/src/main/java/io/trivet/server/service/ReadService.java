@@ -79,7 +79,7 @@ public final class ReadService {
             }
             return lookUp(key, options, deadline);
         };
-        return access.counted((ready.isDone() ? ready.handle(next) : ready.handleAsync(next, thread))
+        return access.counted(options.timeout(), begun, (ready.isDone() ? ready.handle(next) : ready.handleAsync(next, thread))
                 .thenCompose(Function.identity())
                 .whenComplete((read, failure) -> prefetched.whenComplete((done, failed) -> access.permits.release())));
     }

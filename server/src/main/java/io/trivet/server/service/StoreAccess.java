@@ -55,6 +55,8 @@ public final class StoreAccess {
     /** The newest revision of a write that this node has acknowledged. A follower's store reaches it a moment later. */
     private final AtomicLong acknowledged = new AtomicLong();
 
+    private volatile ShortTimeouts shortTimeouts = ShortTimeouts.NONE;
+
     /**
      * Serves a store.
      *
@@ -148,16 +150,16 @@ public final class StoreAccess {
         if (!permits.tryAcquire()) {
             return overloaded();
         }
+        long begun = scheduler.nanoTime();
         Deadline deadline = options.deadline(scheduler);
-        return counted(TimedRequest.timed(thread, Wait.BARRIER, () -> fresh(options, deadline, thread))
+        return counted(options.timeout(), begun, TimedRequest.timed(thread, Wait.BARRIER, () -> fresh(options, deadline, thread))
                 .thenComposeAsync(reached -> read.apply(deadline.latest()), reader)
                 .whenComplete((done, failure) -> permits.release()));
     }
 
     /** Refuses a request that has found no {@linkplain #permits permit}. */
     <T> CompletableFuture<T> overloaded() {
-        return counted(CompletableFuture.failedFuture(
-                FailureException.unavailable(Cause.OVERLOADED, "too many reads are under way on this node")));
+        return refuse(FailureException.unavailable(Cause.OVERLOADED, "too many reads are under way on this node"));
     }
 
     /** Completes once the store is as fresh as the options ask. */
@@ -260,10 +262,31 @@ public final class StoreAccess {
         return log.timeWithoutContact();
     }
 
-    /** Counts a failure for the metrics. */
-    public <T> CompletableFuture<T> counted(CompletableFuture<T> operation) {
+    /** From now on, an operation that its client has cut short does not count as a failure. */
+    public void countWith(ShortTimeouts timeouts) {
+        shortTimeouts = timeouts;
+    }
+
+    public ShortTimeouts shortTimeouts() {
+        return shortTimeouts;
+    }
+
+    /** Counts a refusal for the metrics, and returns it as a failed future. */
+    public <T> CompletableFuture<T> refuse(FailureException refusal) {
+        metrics.failed(refusal);
+        return CompletableFuture.failedFuture(refusal);
+    }
+
+    /**
+     * Counts the failure of an operation for the metrics, unless its client has only given up.
+     *
+     * @param begun when its timeout began, by {@link Scheduler#nanoTime}
+     */
+    public <T> CompletableFuture<T> counted(Duration timeout, long begun, CompletableFuture<T> operation) {
         return operation.whenComplete((result, failure) -> {
-            if (failure != null) {
+            if (failure != null
+                    && !WaitingClient.isDeparture(failure)
+                    && !shortTimeouts.hasCutShort(timeout, Duration.ofNanos(scheduler.nanoTime() - begun))) {
                 metrics.failed(failure);
             }
         });

@@ -1,5 +1,8 @@
 package io.trivet.server.service;
 
+import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure.Cause;
+import io.trivet.server.failure.FailureException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -13,6 +16,19 @@ import java.util.function.BooleanSupplier;
  * @param staying reserves the memory for a waiting request, and returns whether it succeeded
  */
 public record WaitingClient(CompletableFuture<Void> departure, BooleanSupplier allowed, BooleanSupplier staying) {
+    private static final FailureException LEFT = FailureException.unavailable(Cause.STOPPING, "the client has left");
+
+    /** Fails a wait that has ended because its client has left. Only a client that has half-closed its connection receives it. */
+    public static FailureException departed() {
+        return LEFT;
+    }
+
+    /** Whether a request has failed with {@link #departed}, which is no failure of the cluster. */
+    @SuppressWarnings("ReferenceEquality") // there is one such exception
+    public static boolean isDeparture(Throwable failure) {
+        return Threads.unwrap(failure) == LEFT;
+    }
+
     public boolean hasLeft() {
         return departure.isDone();
     }

@@ -41,8 +41,7 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
     CompletableFuture<T> begin(R request) {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();
-            return access.counted(
-                    CompletableFuture.failedFuture(FailureException.unavailable(Cause.OVERLOADED, refusal)));
+            return access.refuse(FailureException.unavailable(Cause.OVERLOADED, refusal));
         }
         long number = begun.incrementAndGet();
         all.put(number, request);
@@ -57,8 +56,8 @@ final class WaitingRequests<T, R extends WaitingRequest<T>> implements AutoClose
 
     /** Fails a request because there is no memory for its wait. */
     CompletableFuture<T> noMemory() {
-        return access.counted(CompletableFuture.failedFuture(FailureException.unavailable(
-                Cause.OVERLOADED, "waiting requests and watches take all the memory that this node has for them")));
+        return access.refuse(FailureException.unavailable(
+                Cause.OVERLOADED, "waiting requests and watches take all the memory that this node has for them"));
     }
 
     Collection<R> all() {

@@ -58,13 +58,14 @@ public final class WriteService {
      */
     public CompletableFuture<Outcome> write(
             Write write, Duration timeout, QueueTimeout queueTimeout, Executor thread, ResponseMemory response) {
+        long begun = access.scheduler.nanoTime();
         Supplier<Deadline> deadlines = () -> Deadline.after(timeout, queueTimeout, access.scheduler);
         if (!ReturningWrites.returnsRecords(write.command())) {
-            return access.counted(propose(write, 0, deadlines.get(), thread));
+            return access.counted(timeout, begun, propose(write, 0, deadlines.get(), thread));
         } else if (!access.permits.tryAcquire()) {
             return access.overloaded();
         }
-        return access.counted(returning
+        return access.counted(timeout, begun, returning
                 .admit(
                         write.command(),
                         deadlines,

@@ -200,10 +200,12 @@ class MonitorTest {
         b.answer(20, "PUT", "/v1/kv/{key}", 204, ofMillis(7));
         b.answer(5, "GET", "/v1/kv/{key}?wait", 200, ofSeconds(9));
         b.answer(5, "POST", "/v1/locks/{key}", 200, ofSeconds(9));
+        b.answer(5, "PUT", "/v1/kv/{key}", 408, ofSeconds(9));
+        b.answer(5, "POST", "/etcdserverpb.KV/Range", 499, ofSeconds(9));
         b.answer(500, "GET", "/v1/cluster", 200, ofMillis(500));
         b.gauge("trivet.disk.free.bytes", 5e9);
         Figures first = nextFigures(b);
-        assertEquals(13, first.get(Figure.REQUESTS_PER_SECOND));
+        assertEquals(14, first.get(Figure.REQUESTS_PER_SECOND));
         assertEquals(0.075, first.get(Figure.READ_SECONDS), 1e-6); // in the middle of the bucket from 50 to 100 ms
         assertEquals(0.00995, first.get(Figure.WRITE_SECONDS), 1e-6);
         assertEquals(5e9, first.get(Figure.FREE_BYTES));

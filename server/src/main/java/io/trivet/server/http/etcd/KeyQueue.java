@@ -137,7 +137,7 @@ final class KeyQueue {
 
     private CompletableFuture<QueueEntry> awaitTurn(Request request, QueueEntry entry, WaitingClient client) {
         if (client.hasLeft()) {
-            return CompletableFuture.failedFuture(EtcdErrors.CANCELLED.exception());
+            return CompletableFuture.failedFuture(WaitingClient.departed());
         }
         RangeFilter before =
                 new RangeFilter(1, Order.DESCENDING, Target.CREATE, 0, 0, 0, entry.createRevision() - 1, true, false);

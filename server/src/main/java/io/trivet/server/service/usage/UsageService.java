@@ -72,6 +72,7 @@ public final class UsageService implements AutoCloseable {
     /** Scans the store. The scan aborts on timeout, or when its client has left or lost its token. */
     public CompletableFuture<Scanned> scan(
             UsageQuery query, ReadOptions options, WaitingClient client, Executor thread) {
+        long begun = scheduler.nanoTime();
         Deadline deadline = options.deadline(scheduler).latest();
         Supplier<Scanned> scan = () -> {
             Duration staleness = access.staleness();
@@ -81,7 +82,7 @@ public final class UsageService implements AutoCloseable {
                     access.requireNoMigration(options.consistency());
                     return query.readsAll() ? ofAllKeys : ofSomeKeys;
                 })
-                .thenCompose(lane -> access.counted(deadline.bound(lane.run(scan), UsageService::late)));
+                .thenCompose(lane -> access.counted(options.timeout(), begun, deadline.bound(lane.run(scan), UsageService::late)));
     }
 
     private UsageReport report(UsageQuery query, Usage usage, List<Quota> quotas) {
@@ -121,7 +122,9 @@ public final class UsageService implements AutoCloseable {
             throw FailureException.stopping();
         } else if (!client.allowed().getAsBoolean()) {
             throw FailureException.tokenInvalidated();
-        } else if (deadline.hasPassed() || client.hasLeft()) {
+        } else if (client.hasLeft()) {
+            throw WaitingClient.departed();
+        } else if (deadline.hasPassed()) {
             throw late();
         }
     }

@@ -117,12 +117,12 @@ public final class WatchService implements AutoCloseable {
             WatchRequest request, Watcher watcher, @Nullable Duration leaderTimeout, CompletableFuture<Long> here) {
         Terms terms = new Terms(watcher, leaderTimeout);
         return lacksLeader(terms)
-                ? access.counted(CompletableFuture.failedFuture(withoutLeader()))
+                ? access.refuse(withoutLeader())
                 : here.thenApply(newest -> begin(request, newest, terms));
     }
 
     private FailureException counted(FailureException refusal) {
-        access.counted(CompletableFuture.failedFuture(refusal));
+        access.refuse(refusal);
         return refusal;
     }
 

@@ -105,7 +105,7 @@ class UsageServiceTest {
     void when_clientLeavesOrLosesItsToken_orTheNodeStops_then_theScanEnds() {
         int[] steps = {0};
         assertFails(FailureException.tokenInvalidated().getMessage(), scan(() -> steps[0]++ < 2));
-        assertFails("not ready", scan(() -> departure.complete(null)));
+        assertFails(WaitingClient.departed().getMessage(), scan(() -> departure.complete(null)));
         service.close();
         assertFails(FailureException.stopping().getMessage(), scan(() -> true));
     }

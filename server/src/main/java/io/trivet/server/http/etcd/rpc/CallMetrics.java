@@ -61,8 +61,8 @@ public final class CallMetrics {
         exchange.putAttachment(CODE, label(status.code()));
     }
 
-    /** Must be called when a stream begins: unless this node closes it, it counts as cancelled by its client. */
-    static void streams(HttpServerExchange exchange) {
+    /** Counts a call as cancelled by its client, unless {@link #endsWith} follows. A stream begins that way. */
+    public static void cancelled(HttpServerExchange exchange) {
         exchange.putAttachment(CODE, CANCELED);
     }
 

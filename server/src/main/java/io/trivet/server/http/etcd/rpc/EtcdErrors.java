@@ -1,5 +1,6 @@
 package io.trivet.server.http.etcd.rpc;
 
+import io.trivet.server.service.WaitingClient;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.HeldResponse;
@@ -84,7 +85,7 @@ public final class EtcdErrors {
     public static final GrpcStatus UNKNOWN_SERVICE = new GrpcStatus(Code.NOT_FOUND, "unknown service");
 
     /** Used only for a client that has disconnected. */
-    public static final GrpcStatus CANCELLED = of(Code.UNAVAILABLE, "request canceled");
+    private static final GrpcStatus CANCELLED = of(Code.UNAVAILABLE, "request canceled");
 
     /**
      * How much longer etcd's nodes wait for a leader before they report that there is none. Clients of the gateway try
@@ -118,6 +119,8 @@ public final class EtcdErrors {
     public static GrpcStatus status(Throwable failure, boolean hasToken) {
         if (Threads.unwrap(failure) instanceof StatusException e) {
             return e.status();
+        } else if (WaitingClient.isDeparture(failure)) {
+            return CANCELLED;
         }
         Problem problem = ErrorResponses.of(failure);
         return switch (problem.code()) {
@@ -160,6 +163,12 @@ public final class EtcdErrors {
     public static int httpStatus(GrpcStatus status) {
         if (status.text().startsWith(OVER_QUOTA)) {
             return 507;
+        } else if (status.equals(NOBODY_ELECTED)) {
+            return 404;
+        } else if (status.equals(SESSION_EXPIRED) || status.equals(NOT_ELECTED)) {
+            return 409;
+        } else if (status.equals(NO_LEADER_KEY)) {
+            return 400;
         }
         return status.equals(NO_USER) || status.equals(LOGIN_FAILED)
                 ? 401

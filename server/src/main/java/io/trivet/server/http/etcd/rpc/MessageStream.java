@@ -119,7 +119,7 @@ public final class MessageStream<Q extends Message> implements Sender.Source {
     }
 
     private void start() {
-        CallMetrics.streams(exchange);
+        CallMetrics.cancelled(exchange);
         LastingResponses.add(exchange, this::stop);
         sender.start();
     }
