@@ -2,8 +2,10 @@ package io.trivet.statemachine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
@@ -52,6 +54,21 @@ class AccountsTest {
                 revocations.get();
             }
         }
+    }
+
+    @Test
+    void when_tokensComeAndGo_then_aNameFindsItsOnlyToken() {
+        try (Store store = Store.open(folder.resolve("live"), "test", Rows.SMALL)) {
+            store.apply(List.of(create(1, "a", "ci"), create(2, "b", "ci"), create(3, "c", "ci2"), create(4, "d", "c")));
+            assertNull(store.accounts().named("ci"));
+            store.apply(List.of(TestLog.entry(5, new Command.DeleteToken("a"))));
+            assertEquals("b", store.accounts().named("ci").id());
+            assertEquals("d", store.accounts().named("c").id());
+        }
+    }
+
+    private static Entry create(long index, String id, String name) {
+        return TestLog.entry(index, new Command.CreateToken(id, name, new byte[32], List.of(), 0, ""));
     }
 
     private static void revokeAndWrite(Store store, int times) {

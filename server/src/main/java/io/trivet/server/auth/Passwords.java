@@ -1,5 +1,8 @@
 package io.trivet.server.auth;
 
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.SecretKeyFactory;
+import java.security.GeneralSecurityException;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
@@ -11,7 +14,6 @@ import io.trivet.statemachine.command.AccountChange.PutUser;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,8 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class Passwords implements AutoCloseable {
     private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
 
-    /** As OWASP recommends for this algorithm. */
-    private static final int ROUNDS = 210_000;
+    /** As OWASP recommends for this algorithm. Each user has its own number, so it can be raised. */
+    private static final int ROUNDS = 220_000;
+
+    /** For users from etcd. It cannot be raised: members of all releases must derive the same secret at a first login. */
+    private static final int FIRST_USE_ROUNDS = 210_000;
 
     private static final int SALT_BYTES = 16;
     private static final int MAX_QUEUED = 200;
@@ -100,14 +103,19 @@ public final class Passwords implements AutoCloseable {
         }
         return inTurn(address, NEW_PASSWORDS, () -> {
             Login login = new Login(Bcrypt.hash(password), ROUNDS, List.of());
-            return new PutUser(id, name, Secrets.hash(secret(id, login, password)), login);
+            String secret = secret(id, login, password);
+            byte[] hash = Secrets.hash(secret);
+            synchronized (remembered) { // a new user usually logs in next
+                remembered.put(key(hash, password), CompletableFuture.completedFuture(secret));
+            }
+            return new PutUser(id, name, hash, login);
         });
     }
 
     /** Returns the change that gives a user imported from etcd the secret of its first login. */
     static PutUser withSecret(Token user, Login login, String secret) {
         return new PutUser(
-                user.id(), user.name(), Secrets.hash(secret), new Login(login.salt(), ROUNDS, login.roles()));
+                user.id(), user.name(), Secrets.hash(secret), new Login(login.salt(), FIRST_USE_ROUNDS, login.roles()));
     }
 
     /**
@@ -144,7 +152,7 @@ public final class Passwords implements AutoCloseable {
                     .<@Nullable String>thenApply(secret -> null);
         } else if (login.awaitsFirstUse()) {
             return inTurn(address, user.id(), () -> {
-                        String secret = secret(user.id(), new Login(login.salt(), ROUNDS, List.of()), password);
+                        String secret = secret(user.id(), new Login(login.salt(), FIRST_USE_ROUNDS, List.of()), password);
                         return Optional.of(secret).filter(right -> Bcrypt.matches(login.salt(), password));
                     })
                     .<@Nullable String>thenApply(secret -> secret.orElse(null));

@@ -1,10 +1,12 @@
 package io.trivet.server.auth;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Objects;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange.PutUser;
@@ -50,6 +52,13 @@ class PasswordsTest {
         CompletableFuture<@Nullable String> second = check(ann, "secret");
         assertNotNull(first.join());
         assertSame(first.join(), second.join()); // another check would make another string
+    }
+
+    @Test
+    void aNewUserLogsInWithoutAnotherDerivation() {
+        Token cat = token(passwords.user("3", "cat", "secret", HERE).join());
+        assertArrayEquals(cat.hash(), Secrets.hash(Objects.requireNonNull(check(cat, "secret").getNow("not known yet"))));
+        assertNull(check(cat, "wrong").join());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.trivet.statemachine.accounts;
 
+import java.util.Comparator;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
@@ -8,12 +9,10 @@ import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,27 +27,22 @@ import org.jspecify.annotations.Nullable;
  */
 public record Accounts(
         SortedMap<String, Token> tokens,
-        Map<String, List<Token>> byName,
+        SortedMap<Name, Token> byName,
         NavigableMap<String, Role> roles,
         boolean usersEnabled,
         TokenRequirement requirement,
         long revision) {
     /** The accounts of a new store. */
-    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
+    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
 
-    Accounts(
-            SortedMap<String, Token> tokens,
-            NavigableMap<String, Role> roles,
-            boolean usersEnabled,
-            TokenRequirement requirement,
-            long revision) {
-        this(
-                tokens,
-                tokens.values().stream().collect(Collectors.groupingBy(Token::name, TreeMap::new, Collectors.toList())),
-                roles,
-                usersEnabled,
-                requirement,
-                revision);
+    /** The place of a token in {@link #byName}. */
+    public record Name(String name, String id) implements Comparable<Name> {
+        private static final Comparator<Name> ORDER = Comparator.comparing(Name::name).thenComparing(Name::id);
+
+        @Override
+        public int compareTo(Name other) {
+            return ORDER.compare(this, other);
+        }
     }
 
     /** Whether authentication is on in the cluster, and not only in a node's configuration: no node serves a client without a token. */
@@ -66,7 +60,7 @@ public record Accounts(
     }
 
     private Stream<Token> withName(String name) {
-        return byName.getOrDefault(name, List.of()).stream();
+        return byName.subMap(new Name(name, ""), new Name(name + '\0', "")).values().stream();
     }
 
     /** The token of a user, null when there is no user with this name. */

@@ -43,6 +43,10 @@ public final class Tokens {
     private static final int REQUIREMENT_VERSION = 1;
 
     private final TreeMap<String, Token> tokens = new TreeMap<>();
+
+    /** Kept in order, as sorting all names for each {@link #copy} would hold up the writes. */
+    private final TreeMap<Accounts.Name, Token> byName = new TreeMap<>();
+
     private final TreeMap<String, Role> roles = new TreeMap<>();
     private boolean usersEnabled = Accounts.NONE.usersEnabled();
     private TokenRequirement requirement = Accounts.NONE.requirement();
@@ -102,6 +106,12 @@ public final class Tokens {
     private void replace(String id, @Nullable Token token) {
         Token before = token == null ? tokens.remove(id) : tokens.put(id, token);
         bytes += (token == null ? 0 : token.bytes()) - (before == null ? 0 : before.bytes());
+        if (before != null) {
+            byName.remove(new Accounts.Name(before.name(), id));
+        }
+        if (token != null) {
+            byName.put(new Accounts.Name(token.name(), id), token);
+        }
         copy = null;
     }
 
@@ -283,6 +293,7 @@ public final class Tokens {
         if (copy == null) {
             copy = new Accounts(
                     Collections.unmodifiableSortedMap(new TreeMap<>(tokens)),
+                    Collections.unmodifiableSortedMap(new TreeMap<>(byName)),
                     Collections.unmodifiableNavigableMap(new TreeMap<>(roles)),
                     usersEnabled,
                     requirement,

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.trivet.statemachine.accounts.Token;
+import java.util.List;
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.backup.Progress;
 import io.trivet.statemachine.Store;
@@ -74,7 +76,7 @@ class KeptArchiveTest {
             long lease = store.read(bytes("workers/long")).record().lease();
             assertNotNull(store.view(view -> view.lease(lease)));
             assertNotNull(store.read(bytes("jobs/nightly")).record().holder());
-            assertEquals(Set.of("ann"), store.accounts().byName().keySet());
+            assertEquals(List.of("ann"), store.tokens().values().stream().map(Token::name).toList());
             assertEquals(Set.of("shop"), store.accounts().roles().keySet());
         }
     }

@@ -91,17 +91,24 @@ final class UserCalls {
         }
         String password = message.getOptions().getNoPassword() ? "" : message.getPassword();
         request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
-        return passwords
-                .user(Secrets.newId(), name, password, address(request))
+        return tokens.latest(request.timeout(), request.executor())
+                .thenCompose(all -> {
+                    requireNew(all, name); // before the slow hashes, as scripts add their users at each start
+                    return passwords.user(Secrets.newId(), name, password, address(request));
+                })
                 .thenComposeAsync(
                         user -> accounts.change(request, all -> {
-                            if (all.user(name) != null) {
-                                throw EtcdErrors.USER_EXISTS.exception();
-                            }
+                            requireNew(all, name);
                             return user;
                         }),
                         request.executor())
                 .thenApply(done -> headers.alone());
+    }
+
+    private static void requireNew(Accounts all, String name) {
+        if (all.user(name) != null) {
+            throw EtcdErrors.USER_EXISTS.exception();
+        }
     }
 
     private static InetAddress address(Request request) {
@@ -147,7 +154,7 @@ final class UserCalls {
                                 .setHeader(headers.now())
                                 .build(),
                         AuthUserListResponse.USERS_FIELD_NUMBER,
-                        Iterables.filter(all.byName().keySet(), name -> all.user(name) != null),
+                        Iterables.transform(Iterables.filter(all.byName().values(), token -> token.login() != null), Token::name),
                         parts));
     }
 
