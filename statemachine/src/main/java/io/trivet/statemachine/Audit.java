@@ -41,9 +41,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So nothing is missing, and nothing is left that compaction should have deleted. Single use, one thread; takes one
  * bit of memory per revision.
+ *
+ * <p>A lookup for each row would take most of the time. So an audit reads the families in order, and compares sums of
+ * fingerprints: those of the rows that other rows call for, and those of the rows that are there. Sums cannot say which
+ * row is wrong, so an audit that fails is repeated with the lookups.
  */
 final class Audit {
     private final View view;
+    private final boolean looksUp;
     private final StoreState state;
     private final LongConsumer progress;
     private final RevisionTimes.@Nullable Moment oldestTime;
@@ -57,10 +62,15 @@ final class Audit {
     /** The sum of the fingerprints of the changes with an ordinal above 0, minus those whose record was found. */
     private long laterMissing;
 
+    /** The sum of the fingerprints of the records that changes wrote, minus those of the records that are there. */
+    private long recordsMissing;
+
+    /** The sum of the fingerprints of the rows of {@code history} that changes call for. */
+    private long notes;
+
     private long keys;
     private long superseded;
     private long changes;
-    private long noted;
     private long readBytes;
 
     /** The sum of the fingerprints of the long values that records refer to. */
@@ -69,10 +79,8 @@ final class Audit {
     /** The sum of the fingerprints of the values that are stored apart. A second thread computes it. */
     private long storedValues;
 
-    private long supersededValues;
-
-    /** @param progress receives the number of bytes of records and values read so far */
-    Audit(View view, LongConsumer progress) {
+    private Audit(View view, LongConsumer progress, boolean looksUp) {
+        this.looksUp = looksUp;
         this.progress = progress;
         this.view = view;
         this.state = Meta.state(view);
@@ -80,8 +88,20 @@ final class Audit {
         this.mayBeginEmpty = Meta.level(view) >= Level.FIRST_REVISION;
     }
 
-    /** @throws StoreException naming the first inconsistency */
-    AuditReport run() {
+    /**
+     * @param progress receives the number of bytes of records and values read so far
+     * @throws StoreException naming the first inconsistency
+     */
+    static AuditReport run(View view, LongConsumer progress) {
+        try {
+            return new Audit(view, progress, false).run();
+        } catch (StoreException unnamed) {
+            new Audit(view, progress, true).run();
+            throw unnamed;
+        }
+    }
+
+    private AuditReport run() {
         require(
                 state.compactedRevision() <= state.revision(),
                 "it is compacted to revision " + state.compactedRevision() + ", beyond revision " + state.revision());
@@ -123,17 +143,29 @@ final class Audit {
         if (revision <= state.compactedRevision()) {
             return;
         }
-        Change change = change(revision, record.ordinal());
-        boolean recreated = change != null && change.kind() == Kind.RECREATE;
-        Version previous =
-                change == null || recreated || change.previous() == null ? null : Version.of(change.previous());
-        boolean written = change != null
-                && change.kind().leavesRecord()
-                && Arrays.equals(change.key(), key)
-                && record.version() == (previous == null ? 1 : previous.number() + 1)
-                && record.createRevision() == (previous == null ? revision : previous.createRevision());
-        require(written, "revision " + revision + " did not write what is there", key);
-        require(find(revision, record.ordinal()), "the record of revision " + revision + " is there twice", key);
+        long fingerprint = fingerprint(key, revision, record.ordinal(), record.version(), record.createRevision());
+        recordsMissing -= fingerprint;
+        if (looksUp) {
+            Change change = change(revision, record.ordinal());
+            boolean written = change != null && written(revision, record.ordinal(), change) == fingerprint;
+            require(written, "revision " + revision + " did not write what is there", key);
+        }
+        if (!find(revision, record.ordinal())) {
+            throw inconsistency("the record of revision " + revision + " is there twice", key);
+        }
+    }
+
+    /** The fingerprint of the record that a change wrote; 0 if it wrote none. */
+    private static long written(long revision, int ordinal, Change change) {
+        if (!change.kind().leavesRecord()) {
+            return 0;
+        }
+        byte[] row = change.previous();
+        if (row == null || change.kind() == Kind.RECREATE) {
+            return fingerprint(change.key(), revision, ordinal, 1, revision);
+        }
+        Version previous = Version.of(row);
+        return fingerprint(change.key(), revision, ordinal, previous.number() + 1, previous.createRevision());
     }
 
     /**
@@ -186,6 +218,7 @@ final class Audit {
         long missing = state.compactedRevision() + 1 + found.nextClearBit(0);
         require(missing > state.revision(), "the record of revision " + missing + " is missing");
         require(laterMissing == 0, "a record of a revision with several changes is missing, or there twice");
+        require(recordsMissing == 0, "its records are not those that its changes wrote");
     }
 
     private void auditChange(long revision, int ordinal, Change change) {
@@ -193,6 +226,7 @@ final class Audit {
         require(
                 needsStamp == (change.stamp() != null),
                 "the time of revision " + revision + " is not where it should be");
+        recordsMissing += written(revision, ordinal, change);
         byte[] previous = change.previous();
         if (previous != null) {
             boolean earlier = Version.of(previous).modRevision() < revision;
@@ -201,29 +235,34 @@ final class Audit {
             superseded++;
         }
         if (previous != null && RecordCodec.isValueApart(previous)) {
-            byte[] note = view.get(Family.HISTORY, Keys.supersededValue(revision, ordinal));
-            boolean isNoted = Arrays.equals(note, SupersededValues.note(previous));
+            boolean isNoted = expectNote(Keys.supersededValue(revision, ordinal), SupersededValues.note(previous));
             require(isNoted, "the value that revision " + revision + " superseded is not noted", change.key());
-            supersededValues++;
         }
         if (!change.kind().leavesRecord()) {
             find(revision, ordinal); // it wrote no record that could be missing
         }
         if (change.isNoted()) {
-            boolean byKey = Arrays.equals(
-                    view.get(Family.HISTORY, Keys.history(change.key(), revision)), Change.noted(ordinal));
-            boolean byRevision = Arrays.equals(view.get(Family.HISTORY, Keys.note(revision, ordinal)), change.key());
+            boolean byKey = expectNote(Keys.history(change.key(), revision), Change.noted(ordinal));
+            boolean byRevision = expectNote(Keys.note(revision, ordinal), change.key());
             require(byKey && byRevision, "revision " + revision + " is not noted in the history", change.key());
-            noted++;
         }
     }
 
-    /** Checks that {@code history} has no extra rows. {@link #auditChange} has checked that none is missing. */
+    /** Adds a row that {@code history} must have. Returns false if a lookup shows that it does not. */
+    private boolean expectNote(byte[] key, byte[] value) {
+        notes += fingerprint(key, fingerprint(value, 0));
+        return !looksUp || Arrays.equals(view.get(Family.HISTORY, key), value);
+    }
+
+    /** Checks that {@code history} has the expected rows. After lookups, a difference can only be an extra row. */
     private void auditHistory() {
+        long stored = 0;
         try (Cursor rows = view.rows(Family.HISTORY)) {
-            int count = rows.skip(Integer.MAX_VALUE);
-            require(count == 2 * noted + supersededValues, "its history notes changes that it does not have");
+            for (; rows.hasRow(); rows.next()) {
+                stored += fingerprint(rows.key(), fingerprint(rows.value(), 0));
+            }
         }
+        require(stored == notes, "its history notes changes that it does not have");
     }
 
     /**
@@ -240,12 +279,16 @@ final class Audit {
         }
     }
 
-    private static long fingerprint(long revision, int ordinal) {
-        return new SplittableRandom(new SplittableRandom(revision).nextLong() + ordinal).nextLong();
+    private static long fingerprint(byte[] key, long revision, int ordinal, long version, long createRevision) {
+        return fingerprint(key, fingerprint(fingerprint(fingerprint(revision, ordinal), version), createRevision));
     }
 
-    private static long fingerprint(byte[] key, int length) {
-        long hash = length;
+    private static long fingerprint(long first, long second) {
+        return new SplittableRandom(new SplittableRandom(first).nextLong() + second).nextLong();
+    }
+
+    private static long fingerprint(byte[] key, long number) {
+        long hash = fingerprint(number, key.length);
         for (byte next : key) {
             hash = new SplittableRandom(hash + next).nextLong();
         }

@@ -212,6 +212,6 @@ public final class StoreView {
      * @throws StoreException when they are inconsistent; its message names the first inconsistency
      */
     public AuditReport audit() {
-        return new Audit(view, progress).run();
+        return Audit.run(view, progress);
     }
 }

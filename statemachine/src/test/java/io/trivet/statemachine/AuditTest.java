@@ -177,7 +177,7 @@ class AuditTest {
 
     private AuditReport audit() {
         try (View view = database.view()) {
-            return new Audit(view, bytes -> {}).run();
+            return Audit.run(view, bytes -> {});
         }
     }
 
