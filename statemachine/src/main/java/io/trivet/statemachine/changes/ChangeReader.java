@@ -1,5 +1,7 @@
 package io.trivet.statemachine.changes;
 
+import java.util.Iterator;
+import java.util.stream.IntStream;
 import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Cursor;
@@ -33,6 +35,9 @@ public final class ChangeReader {
     private static final int MAX_STEPS = 20_000;
 
     private static final long MAX_READ_BYTES = 16 << 20;
+
+    /** The current records of this many changes are looked up together. */
+    private static final int LOOKUPS = 128;
 
     private record Found(long revision, int ordinal, Change change) {}
 
@@ -69,22 +74,40 @@ public final class ChangeReader {
         List<byte @Nullable []> next = nextRows();
         PastRecordFinder history = new PastRecordFinder(view, state::compactedRevision);
         LongValues values = new LongValues(view);
+        Map<Integer, byte @Nullable []> current = Map.of();
         long bytes = 0;
         for (int i = 0; i < found.size(); i++) {
             Found at = found.get(i);
             if (bytes >= request.maxBytes()) {
                 return upTo(at.revision(), at.ordinal(), changes);
             }
+            if (i % LOOKUPS == 0) {
+                current = currentRows(next, i, request.maxBytes() - bytes);
+            }
             byte[] key = at.change().key();
             byte[] row = next.get(i);
             if (row == null && at.change().kind().leavesRecord()) {
-                row = history.rowAt(key, view.get(Family.LATEST, key), Math.max(at.revision(), revision - 1));
+                byte[] known = current.get(i);
+                row = history.rowAt(key, known != null ? known : view.get(Family.LATEST, key), Math.max(at.revision(), revision - 1));
             }
             KeyChange change = new KeyChange(at.revision(), at.ordinal(), at.change(), row);
             changes.add(change.whole(values));
             bytes += change.bytes();
         }
         return upTo(revision, ordinal, changes);
+    }
+
+    /** Looks up the keys of the next changes that lack their row. Returns what it has found, by the index of the change. */
+    private Map<Integer, byte @Nullable []> currentRows(List<byte @Nullable []> written, int from, long maxBytes) {
+        List<Integer> lacking = IntStream.range(from, Math.min(found.size(), from + LOOKUPS))
+                .filter(i -> written.get(i) == null && found.get(i).change().kind().leavesRecord())
+                .boxed()
+                .toList();
+        List<byte[]> keys = lacking.stream().map(i -> found.get(i).change().key()).toList();
+        Iterator<byte @Nullable []> rows = view.getSome(Family.LATEST, keys, maxBytes).iterator();
+        Map<Integer, byte @Nullable []> current = new HashMap<>();
+        lacking.forEach(i -> current.put(i, rows.next()));
+        return current;
     }
 
     /**

@@ -253,7 +253,7 @@ public final class Database implements RowSource, AutoCloseable {
     public List<byte @Nullable []> get(Family family, List<byte[]> keys) {
         checkOpen();
         List<byte @Nullable []> rows =
-                keys.size() > 1 ? getTogether(family, keys) : Collections.nCopies(keys.size(), null);
+                keys.size() > 1 ? getTogether(family, keys, readOptions) : Collections.nCopies(keys.size(), null);
         List<byte @Nullable []> checked = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             byte[] row = rows.get(i);
@@ -263,9 +263,9 @@ public final class Database implements RowSource, AutoCloseable {
         return checked;
     }
 
-    private List<byte @Nullable []> getTogether(Family family, List<byte[]> keys) {
+    private List<byte @Nullable []> getTogether(Family family, List<byte[]> keys, ReadOptions options) {
         try {
-            return rocks.multiGetAsList(readOptions, Collections.nCopies(keys.size(), family(family)), keys);
+            return rocks.multiGetAsList(options, Collections.nCopies(keys.size(), family(family)), keys);
         } catch (RocksDBException e) {
             throw readFailure(directory, e);
         }
@@ -646,6 +646,17 @@ public final class Database implements RowSource, AutoCloseable {
         @Override
         public byte @Nullable [] get(Family family, byte[] key) {
             return Database.this.get(family, key, options);
+        }
+
+        /**
+         * Looks up several keys at once, which is cheaper, until their rows exceed a length. The rows are in the order of the keys.
+         * Null says nothing: that key needs a lookup of its own.
+         */
+        public List<byte @Nullable []> getSome(Family family, List<byte[]> keys, long maxBytes) {
+            checkOpen();
+            try (ReadOptions limited = new ReadOptions(options).setValueSizeSoftLimit(maxBytes)) {
+                return keys.size() > 1 ? getTogether(family, keys, limited) : Collections.nCopies(keys.size(), null);
+            }
         }
 
         @Override
