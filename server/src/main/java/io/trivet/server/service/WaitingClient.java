@@ -1,6 +1,6 @@
 package io.trivet.server.service;
 
-import io.trivet.server.concurrent.Threads;
+import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
 import java.util.concurrent.CompletableFuture;
@@ -16,17 +16,16 @@ import java.util.function.BooleanSupplier;
  * @param staying reserves the memory for a waiting request, and returns whether it succeeded
  */
 public record WaitingClient(CompletableFuture<Void> departure, BooleanSupplier allowed, BooleanSupplier staying) {
-    private static final FailureException LEFT = FailureException.unavailable(Cause.STOPPING, "the client has left");
+    private static final Failure LEFT = new Failure.Unavailable(Cause.STOPPING, "the client has left");
 
     /** Fails a wait that has ended because its client has left. Only a client that has half-closed its connection receives it. */
     public static FailureException departed() {
-        return LEFT;
+        return new FailureException(LEFT);
     }
 
     /** Whether a request has failed with {@link #departed}, which is no failure of the cluster. */
-    @SuppressWarnings("ReferenceEquality") // there is one such exception
     public static boolean isDeparture(Throwable failure) {
-        return Threads.unwrap(failure) == LEFT;
+        return LEFT.equals(Failure.of(failure));
     }
 
     public boolean hasLeft() {
