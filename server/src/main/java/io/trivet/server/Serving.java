@@ -1,6 +1,5 @@
 package io.trivet.server;
 
-import io.trivet.server.service.ShortTimeouts;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
@@ -24,6 +23,7 @@ import io.trivet.server.service.LockService;
 import io.trivet.server.service.LogLevels;
 import io.trivet.server.service.LogService;
 import io.trivet.server.service.ReadService;
+import io.trivet.server.service.ShortTimeouts;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WaitService;

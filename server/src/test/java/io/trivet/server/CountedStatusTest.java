@@ -90,10 +90,13 @@ class CountedStatusTest {
             for (int member = 0; member < TestCluster.MEMBERS; member++) {
                 int asked = member;
                 String value = "v".repeat(1 << 20);
-                Poll.until(() -> cluster.ask(asked, "PUT", "/v1/kv/a?timeout=1ms", value).status() == 504);
+                Poll.until(() ->
+                        cluster.ask(asked, "PUT", "/v1/kv/a?timeout=1ms", value).status() == 504);
                 Poll.until(() -> statuses(cluster.port(asked), RECORD).contains("499"));
                 assertEquals("499", statuses(cluster.port(asked), RECORD).getLast());
-                assertTrue(cluster.ask(asked, "GET", "/metrics", "").text().contains("\ntrivet_writes_unknown_total 0.0\n"));
+                assertTrue(cluster.ask(asked, "GET", "/metrics", "")
+                        .text()
+                        .contains("\ntrivet_writes_unknown_total 0.0\n"));
             }
         }
     }
@@ -101,8 +104,8 @@ class CountedStatusTest {
     @Test
     @Tag("gate")
     void when_theQuorumIsLost_then_failuresCount_evenIfTheirClientsHaveGivenUp(@TempDir Path folder) throws Exception {
-        try (TestCluster cluster = new TestCluster(
-                folder, null, "raft.election_timeout=1s", "raft.freshness_probe_interval=100ms")) {
+        try (TestCluster cluster =
+                new TestCluster(folder, null, "raft.election_timeout=1s", "raft.freshness_probe_interval=100ms")) {
             cluster.stop(1);
             cluster.stop(2);
             Poll.until(() -> cluster.ask(0, "GET", "/readyz", "").status() == 503);
@@ -118,7 +121,9 @@ class CountedStatusTest {
                 client.http2.send(RawHttp2.DATA, RawHttp2.END_STREAM, 3, "");
                 awaitStatuses(cluster.port(0), RECORD, 2); // so the request before it waits for the cluster
                 client.http2.reset(1);
-                assertTrue(awaitStatuses(cluster.port(0), "/v1/leases", 1).getFirst().matches("50[34]"));
+                assertTrue(awaitStatuses(cluster.port(0), "/v1/leases", 1)
+                        .getFirst()
+                        .matches("50[34]"));
             }
         }
     }

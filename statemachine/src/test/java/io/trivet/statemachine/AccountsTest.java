@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.checkpoint.RestoredStore;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Entry;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.storage.Family;
@@ -59,7 +59,8 @@ class AccountsTest {
     @Test
     void when_tokensComeAndGo_then_aNameFindsItsOnlyToken() {
         try (Store store = Store.open(folder.resolve("live"), "test", Rows.SMALL)) {
-            store.apply(List.of(create(1, "a", "ci"), create(2, "b", "ci"), create(3, "c", "ci2"), create(4, "d", "c")));
+            store.apply(
+                    List.of(create(1, "a", "ci"), create(2, "b", "ci"), create(3, "c", "ci2"), create(4, "d", "c")));
             assertNull(store.accounts().named("ci"));
             store.apply(List.of(TestLog.entry(5, new Command.DeleteToken("a"))));
             assertEquals("b", store.accounts().named("ci").id());

@@ -24,7 +24,8 @@ class ViewLookupTest {
     /** Rows from before the level of long values have their values in them, however long. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void when_keysAreLookedUpTogether_then_theRowsAreThoseOfTheView_upToALength(boolean isFlushed, @TempDir Path folder) {
+    void when_keysAreLookedUpTogether_then_theRowsAreThoseOfTheView_upToALength(
+            boolean isFlushed, @TempDir Path folder) {
         try (Database database = Database.create(folder.resolve("store"), Rows.SMALL)) {
             write(database, new byte[ROW_BYTES]);
             if (isFlushed) {

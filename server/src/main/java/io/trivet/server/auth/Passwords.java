@@ -1,8 +1,5 @@
 package io.trivet.server.auth;
 
-import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.SecretKeyFactory;
-import java.security.GeneralSecurityException;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure.Cause;
@@ -14,6 +11,7 @@ import io.trivet.statemachine.command.AccountChange.PutUser;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,7 +152,8 @@ public final class Passwords implements AutoCloseable {
                     .<@Nullable String>thenApply(secret -> null);
         } else if (login.awaitsFirstUse()) {
             return inTurn(address, user.id(), () -> {
-                        String secret = secret(user.id(), new Login(login.salt(), FIRST_USE_ROUNDS, List.of()), password);
+                        String secret =
+                                secret(user.id(), new Login(login.salt(), FIRST_USE_ROUNDS, List.of()), password);
                         return Optional.of(secret).filter(right -> Bcrypt.matches(login.salt(), password));
                     })
                     .<@Nullable String>thenApply(secret -> secret.orElse(null));

@@ -74,6 +74,7 @@ final class CountedStatus {
         if (timeout == null) {
             timeout = GrpcTimeout.parse(exchange.getRequestHeaders().getFirst(GrpcTimeout.HEADER), limits);
         }
-        return (timeout != null && rule.hasCutShort(timeout, taken)) || (flow.hasLeft() && rule.hasCutShort(taken, taken));
+        return (timeout != null && rule.hasCutShort(timeout, taken))
+                || (flow.hasLeft() && rule.hasCutShort(taken, taken));
     }
 }

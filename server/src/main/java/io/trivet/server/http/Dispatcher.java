@@ -1,7 +1,5 @@
 package io.trivet.server.http;
 
-import io.trivet.server.service.ShortTimeouts;
-import io.undertow.util.AttachmentKey;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest.Wait;
@@ -34,9 +32,11 @@ import io.trivet.server.http.response.Responder;
 import io.trivet.server.http.v1.WatchHandler;
 import io.trivet.server.http.websocket.WebSocketHandshake;
 import io.trivet.server.metrics.Metrics;
+import io.trivet.server.service.ShortTimeouts;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpServerConnection;
+import io.undertow.util.AttachmentKey;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
@@ -307,7 +307,8 @@ final class Dispatcher implements HttpHandler {
     private Response refusal(HttpServerExchange exchange, Throwable failure, boolean write) {
         responder.mayHold(exchange);
         boolean isForHeap = memory.isHeapFull() && ErrorResponses.isOverload(failure);
-        Response response = errors(exchange, rawPath(exchange)).response(isForHeap ? FailureException.heapFull() : failure, write);
+        Response response =
+                errors(exchange, rawPath(exchange)).response(isForHeap ? FailureException.heapFull() : failure, write);
         counted.failed(exchange, failure, response, Duration.ofNanos(nanosTaken(exchange)));
         return response;
     }

@@ -108,8 +108,8 @@ public final class Monitor implements AutoCloseable {
 
     private MonitorReport report() {
         Map<String, double[]> values = new HashMap<>();
-        MEASURES.forEach(measure ->
-                values.computeIfAbsent(measure.selector().toString(), absent -> metrics.read(Selectors.reported(measure))));
+        MEASURES.forEach(measure -> values.computeIfAbsent(
+                measure.selector().toString(), absent -> metrics.read(Selectors.reported(measure))));
         return new MonitorReport(
                 Duration.ofNanos(scheduler.nanoTime() - started).toMillis(), values, load.get());
     }

@@ -79,9 +79,13 @@ public final class ReadService {
             }
             return lookUp(key, options, deadline);
         };
-        return access.counted(options.timeout(), begun, (ready.isDone() ? ready.handle(next) : ready.handleAsync(next, thread))
-                .thenCompose(Function.identity())
-                .whenComplete((read, failure) -> prefetched.whenComplete((done, failed) -> access.permits.release())));
+        return access.counted(
+                options.timeout(),
+                begun,
+                (ready.isDone() ? ready.handle(next) : ready.handleAsync(next, thread))
+                        .thenCompose(Function.identity())
+                        .whenComplete((read, failure) ->
+                                prefetched.whenComplete((done, failed) -> access.permits.release())));
     }
 
     /**

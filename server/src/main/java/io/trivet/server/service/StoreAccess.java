@@ -152,9 +152,12 @@ public final class StoreAccess {
         }
         long begun = scheduler.nanoTime();
         Deadline deadline = options.deadline(scheduler);
-        return counted(options.timeout(), begun, TimedRequest.timed(thread, Wait.BARRIER, () -> fresh(options, deadline, thread))
-                .thenComposeAsync(reached -> read.apply(deadline.latest()), reader)
-                .whenComplete((done, failure) -> permits.release()));
+        return counted(
+                options.timeout(),
+                begun,
+                TimedRequest.timed(thread, Wait.BARRIER, () -> fresh(options, deadline, thread))
+                        .thenComposeAsync(reached -> read.apply(deadline.latest()), reader)
+                        .whenComplete((done, failure) -> permits.release()));
     }
 
     /** Refuses a request that has found no {@linkplain #permits permit}. */

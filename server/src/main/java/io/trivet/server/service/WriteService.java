@@ -65,14 +65,17 @@ public final class WriteService {
         } else if (!access.permits.tryAcquire()) {
             return access.overloaded();
         }
-        return access.counted(timeout, begun, returning
-                .admit(
-                        write.command(),
-                        deadlines,
-                        thread,
-                        response,
-                        (bytes, deadline) -> propose(write, bytes, deadline, thread))
-                .whenComplete((outcome, failure) -> access.permits.release()));
+        return access.counted(
+                timeout,
+                begun,
+                returning
+                        .admit(
+                                write.command(),
+                                deadlines,
+                                thread,
+                                response,
+                                (bytes, deadline) -> propose(write, bytes, deadline, thread))
+                        .whenComplete((outcome, failure) -> access.permits.release()));
     }
 
     private CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {

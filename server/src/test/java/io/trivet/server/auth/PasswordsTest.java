@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Objects;
 import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange.PutUser;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -57,7 +57,9 @@ class PasswordsTest {
     @Test
     void aNewUserLogsInWithoutAnotherDerivation() {
         Token cat = token(passwords.user("3", "cat", "secret", HERE).join());
-        assertArrayEquals(cat.hash(), Secrets.hash(Objects.requireNonNull(check(cat, "secret").getNow("not known yet"))));
+        assertArrayEquals(
+                cat.hash(),
+                Secrets.hash(Objects.requireNonNull(check(cat, "secret").getNow("not known yet"))));
         assertNull(check(cat, "wrong").join());
     }
 

@@ -1,6 +1,5 @@
 package io.trivet.statemachine.accounts;
 
-import java.util.Comparator;
 import io.trivet.statemachine.command.AccountChange.Login;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Permission;
@@ -8,6 +7,7 @@ import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.storage.ClusterTime;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -33,11 +33,13 @@ public record Accounts(
         TokenRequirement requirement,
         long revision) {
     /** The accounts of a new store. */
-    public static final Accounts NONE = new Accounts(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
+    public static final Accounts NONE =
+            new Accounts(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
 
     /** The place of a token in {@link #byName}. */
     public record Name(String name, String id) implements Comparable<Name> {
-        private static final Comparator<Name> ORDER = Comparator.comparing(Name::name).thenComparing(Name::id);
+        private static final Comparator<Name> ORDER =
+                Comparator.comparing(Name::name).thenComparing(Name::id);
 
         @Override
         public int compareTo(Name other) {

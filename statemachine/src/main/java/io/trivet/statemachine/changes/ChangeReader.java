@@ -1,7 +1,5 @@
 package io.trivet.statemachine.changes;
 
-import java.util.Iterator;
-import java.util.stream.IntStream;
 import io.trivet.statemachine.command.KeyBytes;
 import io.trivet.statemachine.storage.Change;
 import io.trivet.statemachine.storage.Cursor;
@@ -17,8 +15,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +88,10 @@ public final class ChangeReader {
             byte[] row = next.get(i);
             if (row == null && at.change().kind().leavesRecord()) {
                 byte[] known = current.get(i);
-                row = history.rowAt(key, known != null ? known : view.get(Family.LATEST, key), Math.max(at.revision(), revision - 1));
+                row = history.rowAt(
+                        key,
+                        known != null ? known : view.get(Family.LATEST, key),
+                        Math.max(at.revision(), revision - 1));
             }
             KeyChange change = new KeyChange(at.revision(), at.ordinal(), at.change(), row);
             changes.add(change.whole(values));
@@ -100,11 +103,14 @@ public final class ChangeReader {
     /** Looks up the keys of the next changes that lack their row. Returns what it has found, by the index of the change. */
     private Map<Integer, byte @Nullable []> currentRows(List<byte @Nullable []> written, int from, long maxBytes) {
         List<Integer> lacking = IntStream.range(from, Math.min(found.size(), from + LOOKUPS))
-                .filter(i -> written.get(i) == null && found.get(i).change().kind().leavesRecord())
+                .filter(i ->
+                        written.get(i) == null && found.get(i).change().kind().leavesRecord())
                 .boxed()
                 .toList();
-        List<byte[]> keys = lacking.stream().map(i -> found.get(i).change().key()).toList();
-        Iterator<byte @Nullable []> rows = view.getSome(Family.LATEST, keys, maxBytes).iterator();
+        List<byte[]> keys =
+                lacking.stream().map(i -> found.get(i).change().key()).toList();
+        Iterator<byte @Nullable []> rows =
+                view.getSome(Family.LATEST, keys, maxBytes).iterator();
         Map<Integer, byte @Nullable []> current = new HashMap<>();
         lacking.forEach(i -> current.put(i, rows.next()));
         return current;

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.trivet.statemachine.accounts.Token;
-import java.util.List;
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.backup.Progress;
 import io.trivet.statemachine.Store;
+import io.trivet.statemachine.accounts.Token;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -76,7 +76,9 @@ class KeptArchiveTest {
             long lease = store.read(bytes("workers/long")).record().lease();
             assertNotNull(store.view(view -> view.lease(lease)));
             assertNotNull(store.read(bytes("jobs/nightly")).record().holder());
-            assertEquals(List.of("ann"), store.tokens().values().stream().map(Token::name).toList());
+            assertEquals(
+                    List.of("ann"),
+                    store.tokens().values().stream().map(Token::name).toList());
             assertEquals(Set.of("shop"), store.accounts().roles().keySet());
         }
     }

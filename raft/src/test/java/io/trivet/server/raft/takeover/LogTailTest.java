@@ -21,8 +21,8 @@ class LogTailTest {
     private static final TokenVersion VERSION = new TokenVersion("t", 5);
     private static final Token TOKEN =
             new Token("t", "t", new byte[32], List.of(), 5, "1s", ExpiryTime.from(0, 1_000), null, null);
-    private static final Accounts WITH =
-            new Accounts(new TreeMap<>(Map.of("t", TOKEN)), new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
+    private static final Accounts WITH = new Accounts(
+            new TreeMap<>(Map.of("t", TOKEN)), new TreeMap<>(), new TreeMap<>(), false, TokenRequirement.NONE, 1);
 
     private static LogTail tail(long applied, Map<Long, Command> changes) {
         return new LogTail(applied, List.of(), Membership.NONE, Membership.NONE, 0, 0, List.copyOf(changes.entrySet()));

@@ -154,7 +154,8 @@ final class UserCalls {
                                 .setHeader(headers.now())
                                 .build(),
                         AuthUserListResponse.USERS_FIELD_NUMBER,
-                        Iterables.transform(Iterables.filter(all.byName().values(), token -> token.login() != null), Token::name),
+                        Iterables.transform(
+                                Iterables.filter(all.byName().values(), token -> token.login() != null), Token::name),
                         parts));
     }
 

@@ -82,7 +82,8 @@ public final class UsageService implements AutoCloseable {
                     access.requireNoMigration(options.consistency());
                     return query.readsAll() ? ofAllKeys : ofSomeKeys;
                 })
-                .thenCompose(lane -> access.counted(options.timeout(), begun, deadline.bound(lane.run(scan), UsageService::late)));
+                .thenCompose(lane ->
+                        access.counted(options.timeout(), begun, deadline.bound(lane.run(scan), UsageService::late)));
     }
 
     private UsageReport report(UsageQuery query, Usage usage, List<Quota> quotas) {

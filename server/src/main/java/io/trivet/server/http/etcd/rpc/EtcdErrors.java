@@ -1,6 +1,5 @@
 package io.trivet.server.http.etcd.rpc;
 
-import io.trivet.server.service.WaitingClient;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.http.connection.HeldResponse;
@@ -9,6 +8,7 @@ import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Problem;
 import io.trivet.server.http.message.Response;
+import io.trivet.server.service.WaitingClient;
 import io.undertow.server.HttpServerExchange;
 import java.time.Duration;
 import java.util.LinkedHashMap;
