@@ -453,7 +453,7 @@ class HttpContractTest {
     @Test
     void when_aCallCannotDoWhatAHeaderAsksFor_then_itDoesNothing() throws Exception {
         String token = "{\"name\":\"once\",\"allow\":[{\"access\":\"read\",\"prefix\":\"\"}]}";
-        assertProblem(400, "unsupported_header", send("POST", "/v1/auth/tokens", token, "Idempotency-Key", "once"));
+        assertProblem(400, "unsupported_header", send("POST", "/v1/auth/tokens", token, "Kv-Lock", "a;token=1"));
         assertFalse(new String(send("GET", "/v1/auth/tokens", null).body(), StandardCharsets.UTF_8).contains("once"));
         for (String call : List.of("DELETE /v1/cluster/members/solo", "POST /v1/cluster/leader")) {
             String[] parts = call.split(" ");

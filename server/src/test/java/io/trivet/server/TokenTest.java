@@ -70,6 +70,28 @@ class TokenTest {
     }
 
     @Test
+    void when_aCreationIsRetried_then_thereIsOneToken_andNoSecondSecret() throws Exception {
+        try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
+            String body = "{\"name\":\"once\",\"allow\":[{\"access\":\"backup\"}]}";
+            String[] headers = {"Authorization", "Bearer " + ROOT, "Idempotency-Key", "k"};
+            JsonNode first =
+                    JSON.readTree(node.send("POST", TOKENS, body, headers).body());
+
+            HttpResponse<String> retry = node.send("POST", TOKENS, body, headers);
+            assertEquals(410, retry.statusCode(), retry::body);
+            assertEquals("applied", JSON.readTree(retry.body()).path("outcome").asText());
+            assertFalse(retry.body().contains("trivet_"), retry::body);
+            assertEquals(422, node.status("POST", TOKENS, body.replace("backup", "admin"), headers));
+            JsonNode all = JSON.readTree(send(node, ROOT, "GET", TOKENS, "").body());
+            assertEquals(List.of(first.get("id").asText()), all.findValuesAsText("id"));
+            assertEquals(
+                    200,
+                    send(node, first.get("token").asText(), "GET", TOKENS + "/self", "")
+                            .statusCode());
+        }
+    }
+
+    @Test
     void when_tokenIsChangedOrDeleted_then_thatCountsAtOnce() throws Exception {
         try (TestNode node = TestNode.ready(folder, "auth.root_token=" + ROOT)) {
             JsonNode made = created(node, "{'allow':[{'access':'write','prefix':'a/'}]}");

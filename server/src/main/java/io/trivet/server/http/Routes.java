@@ -47,6 +47,7 @@ import io.trivet.server.http.v1.WatchHandler;
 import io.trivet.server.service.StoreAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -204,7 +205,7 @@ final class Routes {
                         .query(WHICH_LOCK)
                         .headers(IDEMPOTENCY_KEY),
                 read(TOKENS, Rule.ADMIN, token::list).query("timeout"),
-                write("POST", TOKENS, Rule.ADMIN, token::create).body(PERMISSIONS),
+                tokenCreation(token),
                 read(TOKENS + "/self", Rule.ANY_TOKEN, token::self).query("timeout"),
                 read(TOKEN, Rule.ADMIN, token::get).query("timeout"),
                 write("PUT", TOKEN, Rule.ADMIN, token::change).body(PERMISSIONS),
@@ -261,6 +262,19 @@ final class Routes {
         List<Route> routes = new ArrayList<>(forProbes(probes, forMetrics(config), metrics));
         routes.addAll(List.of(PAGE, PAGE_FILE, init(init, config.auth().isOn() ? Rule.OPERATE_ALONE : Rule.OPEN)));
         return routes;
+    }
+
+    /** It accepts an idempotency key, but no incarnation, as {@link Route#headers} would: only calls about data check that. */
+    private static Route tokenCreation(TokenHandler token) {
+        return new Route(
+                Set.of("POST"),
+                TOKENS,
+                Rule.ADMIN,
+                Set.of("timeout"),
+                PERMISSIONS,
+                Set.of(IDEMPOTENCY_KEY),
+                true,
+                token::create);
     }
 
     private static Route init(InitHandler handler, Rule rule) {

@@ -12,6 +12,7 @@ import io.trivet.server.http.message.Pieces;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
 import io.trivet.server.http.message.TokenJson;
+import io.trivet.server.http.message.TokenRetries;
 import io.trivet.server.service.ListService;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
@@ -19,6 +20,7 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.command.AccountChange;
 import io.trivet.statemachine.command.AccountChange.Role;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.Permission;
 import io.trivet.statemachine.outcome.Outcome;
 import java.util.LinkedHashMap;
@@ -57,13 +59,16 @@ public final class TokenHandler {
         request.setSubjects(() -> List.of(AuditSubject.ofGrant(wanted.name(), wanted.allow(), wanted.ttl())));
         String id = Secrets.newId();
         String secret = Secrets.create(id);
-        Command create = new Command.CreateToken(
+        Command.CreateToken create = new Command.CreateToken(
                 id, wanted.name(), Secrets.hash(secret), wanted.allow(), wanted.ttlMillis(), wanted.ttl());
-        return write(request, create)
-                .thenApply(done -> Response.json(
-                        201,
-                        Map.of("Location", PATH + "/" + id),
-                        Json.object().put("id", id).put("token", secret)));
+        IdempotencyKey key = writes.idempotencyKey(request, TokenRetries.identity(create), null);
+        return writes.write(request, create, key, null).thenApply(outcome -> {
+            TokenRetries.requireCreated(outcome);
+            return Response.json(
+                    201,
+                    Map.of("Location", PATH + "/" + id),
+                    Json.object().put("id", id).put("token", secret));
+        });
     }
 
     public CompletableFuture<Response> change(Request request) {
