@@ -4,13 +4,18 @@ const ROOT = new URL('..', import.meta.url) // a proxy may have put the node bel
 const TOKEN = 'trivet-token'
 const READ_MILLIS = 15_000
 const WRITE_MILLIS = 30_000
-const ATTEMPTS = 3
 
 export class Problem extends Error {
-  /** @param status 0 when there was no answer */
+  /**
+   * @param {number} status 0 when there was no response
+   * @param {Record<string, any>} fields those of the response
+   */
   constructor(status, fields) {
     super(fields.detail || fields.title)
-    Object.assign(this, { status, code: fields.code, title: fields.title, cursor: fields.cursor })
+    this.status = status
+    this.fields = fields
+    this.code = fields.code
+    this.title = fields.title
   }
 
   /** Whether the same request may succeed a little later. */
@@ -22,11 +27,21 @@ export class Problem extends Error {
 /** The token is kept for this tab alone, and sent in a header alone. */
 export const token = {
   get: () => sessionStorage.getItem(TOKEN),
-  set: secret => sessionStorage.setItem(TOKEN, secret),
+  set: (/** @type {string} */ secret) => sessionStorage.setItem(TOKEN, secret),
   forget: () => sessionStorage.removeItem(TOKEN),
 }
 
-/** Sends a request and returns the answer, if its status is good. */
+const unreachable = () =>
+  new Problem(0, { code: 'unreachable', title: 'This node does not answer', detail: 'Does it run, and is this machine online?' })
+
+/** @typedef {{body?: object, headers?: Record<string, string>, signal?: AbortSignal}} Options */
+
+/**
+ * Sends a request and returns the response, if its status is good.
+ * @param {string} method
+ * @param {string} path
+ * @param {Options} options
+ */
 export async function request(method, path, { body, headers = {}, signal } = {}) {
   const secret = token.get()
   let answer
@@ -41,11 +56,7 @@ export async function request(method, path, { body, headers = {}, signal } = {})
     })
   } catch (failure) {
     if (signal?.aborted) throw failure
-    throw new Problem(0, {
-      code: 'unreachable',
-      title: 'This node does not answer',
-      detail: 'The page goes on by itself as soon as it does. Does the node run, and is this machine online?',
-    })
+    throw unreachable()
   }
   if (answer.ok) return answer
   const fields = await answer.json().catch(() => ({ title: `The answer was ${answer.status} ${answer.statusText}` }))
@@ -54,21 +65,14 @@ export async function request(method, path, { body, headers = {}, signal } = {})
   throw problem
 }
 
-export const get = async (path, options) => (await request('GET', path, options)).json()
-
 /**
- * Sends a write until it is known what became of it. However often it is sent, it is done once.
+ * Like `request`, but returns the response's JSON; an empty object if it has no body.
+ * @type {(method: string, path: string, options?: Options) => Promise<any>}
  */
-export async function write(method, path, body) {
-  const random = crypto.getRandomValues(new Uint32Array(4))
-  const headers = { 'Idempotency-Key': `ui-${random.join('-')}` }
-  for (let attempt = 1; ; attempt++) {
-    try {
-      const answer = await request(method, path, { body, headers })
-      return answer.status === 204 ? null : await answer.json()
-    } catch (problem) {
-      if (attempt === ATTEMPTS || ![0, 502, 503, 504].includes(problem.status)) throw problem
-      await new Promise(resolve => setTimeout(resolve, 1000 * attempt))
-    }
-  }
+export async function json(method, path, options) {
+  const response = await request(method, path, options)
+  return response.status === 204 ? {} : response.json().catch(() => Promise.reject(unreachable()))
 }
+
+/** @type {(path: string, options?: Options) => Promise<any>} */
+export const get = (path, options) => json('GET', path, options)

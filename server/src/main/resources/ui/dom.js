@@ -80,6 +80,7 @@ export function nameOf(key) {
 
 const numbers = new Intl.NumberFormat('en')
 export const number = value => numbers.format(value)
+export const keyCount = count => `${number(count)} ${count === 1 ? 'key' : 'keys'}`
 
 export function size(bytes) {
   if (bytes < 1024) return `${bytes} ${bytes === 1 ? 'byte' : 'bytes'}`

@@ -26,7 +26,7 @@ export function historyOf(key, compared) {
     open: Boolean(compared),
     ontoggle: () => {
       if (!details.open) return
-      content.replaceChildren(loading())
+      if (!content.firstChild) content.append(loading())
       load(`key=${encode(key)}&keys_only=true`, [])
     },
   }, element('summary', null, 'History'), content)

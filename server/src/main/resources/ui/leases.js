@@ -1,17 +1,16 @@
 // Leases, and the records that end with them.
 
-import { get, write } from './api.js'
+import { get } from './api.js'
 import { listFromJson } from './bytes.js'
-import { button, duration, element, nameOf, number, update } from './dom.js'
+import { button, duration, element, keyCount, nameOf, number, update } from './dom.js'
 import { ask, failure, loading } from './notice.js'
 import { link, linkToKey } from './route.js'
+import { write } from './writes.js'
 
 const MOST = 500
-const GROWN = { title: 'The lease was not ended', message: 'It has new keys. Check them and try again' }
 
 export function leasesView() {
   const content = element('div', null, loading())
-  const refusal = element('div')
   let open // the id of the one whose keys are shown
   let asked = 0
   let failed
@@ -35,12 +34,10 @@ export function leasesView() {
   }
 
   function show(leases, chosen) {
-    const focused = content.contains(document.activeElement) && document.activeElement.id
     update(content,
       open && !chosen ? element('p', { class: 'notice' }, 'That lease has ended, and its keys are deleted.') : '',
       leases.length ? element('ul', { class: 'leases' }, leases.slice(0, MOST).map(lease => entry(lease, chosen))) : nothing(),
       leases.length > MOST ? element('p', { class: 'hint' }, `and ${number(leases.length - MOST)} more`) : '')
-    if (focused) document.getElementById(focused)?.focus()
   }
 
   const entry = (lease, chosen) => element('li', null,
@@ -50,7 +47,7 @@ export function leasesView() {
     element('span', null, `ends in ${duration(lease.remaining)} of ${lease.ttl}, unless it is renewed`),
     lease.id === chosen?.id && element('div', null,
       element('ul', { class: 'keys-of' }, keysOf(chosen)),
-      button('End it now', () => end(chosen), { id: 'end', class: 'danger' })))
+      button('Revoke it now', () => end(chosen), { id: 'end', class: 'danger' })))
 
   function keysOf(lease) {
     const keys = listFromJson(lease, 'keys').map(key => element('li', null, element('a', { href: linkToKey(key) }, nameOf(key))))
@@ -59,20 +56,14 @@ export function leasesView() {
 
   async function end(lease) {
     const seen = new Set(listFromJson(lease, 'keys'))
-    const count = seen.size
-    if (!await ask('End this lease?', `Its ${count} ${count === 1 ? 'key is' : 'keys are'} deleted at once, and locks among them released.`, 'End it')) return
-    try {
-      // The API has no conditional revocation.
-      if (listFromJson(await get(`v1/leases/${lease.id}`), 'keys').some(key => !seen.has(key))) {
-        refusal.replaceChildren(failure(GROWN))
-        refusal.scrollIntoView()
-        return
-      }
-      await write('DELETE', `v1/leases/${lease.id}`)
-      location.hash = '#leases'
-    } catch (problem) {
-      content.prepend(failure(problem))
-    }
+    if (!await ask('Revoke this lease?', `This deletes its ${keyCount(seen.size)} at once, and releases locks among them.`, 'Revoke')) return
+    const path = `v1/leases/${lease.id}`
+    write({ verb: 'revoke', subject: () => `the lease ${lease.id}`, identity: [path] }, async ({ send }) => {
+      const now = await get(path).catch(nothingIfEnded) // the API has no conditional revocation
+      if (now && listFromJson(now, 'keys').some(key => !seen.has(key))) return { refusal: 'It has new keys. Check them, and try again.' }
+      await send('DELETE', path, { gone: 'lease_not_found' })
+      return {}
+    })
   }
 
   return {
@@ -80,12 +71,12 @@ export function leasesView() {
       element('h1', null, 'Leases'),
       element('p', { class: 'hint' }, 'A lease is a time that many keys share: they are deleted when it ends. ',
         'The view ', element('a', { href: '#locks' }, 'Locks'), ' shows which of them are locks, and who waits.'),
-      refusal, content),
+      content),
     navigate(parameters) {
-      refusal.replaceChildren()
       open = /^[0-9a-f]+$/.test(parameters.id) ? parameters.id : undefined
       load()
     },
+    written: load,
     pulse: ({ problem }) => problem || failed?.passes === false || load(),
   }
 }

@@ -5,6 +5,7 @@ import { get } from './api.js'
 import { changesView } from './changes.js'
 import { clusterView } from './cluster.js'
 import { element } from './dom.js'
+import './focus.js'
 import { helpView } from './help.js'
 import { keysView } from './keys.js'
 import { leasesView } from './leases.js'
@@ -15,7 +16,8 @@ import './sign-in.js'
 import { tokensView } from './tokens.js'
 import { usageView } from './usage.js'
 
-// Each makes an object with an `element`; `navigate(parameters)`, called whenever the address has changed; `pulse(state)`; and `close()`.
+// Each makes an object with an `element`; `navigate(parameters)`, called whenever the address has changed; `pulse(state)`;
+// `written()`, called when a write of this page may have changed something; and `close()`.
 const VIEWS = {
   keys: keysView, changes: changesView, locks: locksView, leases: leasesView, cluster: clusterView, tokens: tokensView, help: helpView,
   usage: usageView,
@@ -60,6 +62,7 @@ async function showTokens() {
 
 document.getElementById('skip').addEventListener('click', () => main.focus())
 addEventListener('hashchange', show)
+addEventListener('written', () => view.written?.())
 onPulse(state => {
   showConnection(state)
   showAlarm(state, shown)

@@ -39,14 +39,14 @@ async function showAllowed(notice) {
 }
 
 /** Shows a dialog, and returns whether the user agreed. */
-export function ask(question, text, verb) {
+export function ask(question, text, verb, otherwise = 'Cancel') {
   return new Promise(resolve => {
     const dialog = element('dialog', { 'aria-label': question, onclose: () => { dialog.remove(); resolve(dialog.returnValue === 'yes') } },
       element('form', { method: 'dialog' },
         element('h2', null, question),
         element('p', null, text),
         element('div', { class: 'buttons' },
-          element('button', { value: 'no', autofocus: true }, 'Cancel'),
+          element('button', { value: 'no', autofocus: true }, otherwise),
           element('button', { value: 'yes', class: 'danger' }, verb))))
     document.body.append(dialog)
     dialog.showModal()

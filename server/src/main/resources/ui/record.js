@@ -6,7 +6,6 @@ import { button, duration, element, nameOf, number, size, time, update } from '.
 import { editor } from './editor.js'
 import { historyOf } from './history.js'
 import { ask, failure, loading } from './notice.js'
-import { beat } from './pulse.js'
 import { read, remove } from './records.js'
 import { link, linkToKey } from './route.js'
 import { valueOf } from './value.js'
@@ -21,6 +20,7 @@ export function recordPane() {
   let failed // the problem in place of the record
   let edited // the editor, while there is one
   let compared // `from` and `to`
+  let history // it stays open while the record changes
   let address
   let asked = 0
 
@@ -54,12 +54,13 @@ export function recordPane() {
     facts = element('dl', { class: 'facts' })
     pane.replaceChildren(
       back(),
-      element('div', { class: 'heading' }, title(), element('div', { class: 'buttons' }, !past && buttons())),
+      element('div', { class: 'heading' }, title(), element('div', { class: 'buttons' }, buttons())),
       past ? element('p', { class: 'notice' }, `This is how it was at revision ${number(past)}. `,
         element('a', { href: linkToKey(key, { from: past }) }, 'Compare with now')) : '',
       record ? facts : element('p', { class: 'notice' }, past ? 'There was no such key then.' : 'There is no such key now.'),
       record ? valueOf(record) : '',
-      historyOf(key))
+      history)
+    history.dispatchEvent(new Event('toggle'))
     showFacts()
   }
 
@@ -71,9 +72,9 @@ export function recordPane() {
       ['Version', `${number(record.version)}, since revision ${number(record.created)}`],
       ['Type', record.type],
       ['Size', size(record.bytes().length)],
-      record.ttl && ['Ends', `in ${duration(record.ttl)}, unless it is renewed`],
+      record.ttl && ['Expires', `in ${duration(record.ttl)}, unless it is renewed`],
       record.lease && ['Lease', element('a', { href: link('leases', { id: record.lease }) }, record.lease)],
-      (record.ttl || record.lease) && ['As a lock', ['held by ', holder(), `, token ${record.created}`]],
+      record.isLock && ['Lock', ['held by ', holder(), `, fencing token ${record.created}`]],
     ]
     update(facts, rows.filter(row => row && row[1]).map(([name, value]) =>
       element('div', null, element('dt', null, name), element('dd', null, value))))
@@ -81,44 +82,31 @@ export function recordPane() {
 
   const holder = () => (record.text && record.text.length < 100 ? nameOf(fromText(record.text)) : 'the value')
 
-  const buttons = () => record
-    ? [button('Edit', () => edit(record)), button('Delete', erase)]
-    : [button('Create it', () => edit(null))]
+  function buttons() {
+    if (past) return record && element('a', { class: 'button', href: linkToKey(key, { from: past }) }, 'Restore…')
+    return record ? [button('Edit', () => edit(record)), button('Delete', erase)] : button('Create it', () => edit(null))
+  }
 
   function edit(current) {
     asked++ // what is being read does not replace the editor
-    edited = editor({ key, folder, current, done: saved, cancel: () => saved(key) })
+    edited = editor({ key, folder, current, close })
     pane.replaceChildren(back(), edited.element)
     edited.focus()
   }
 
   /** @param written the key; undefined when no new one was made after all */
-  function saved(written) {
+  function close(written) {
     edited = null
     record = undefined
-    const next = written === undefined ? link('keys', { in: folder }) : linkToKey(written)
-    if (location.hash === next) load()
-    else location.hash = next
-    beat() // has the folder read again
+    if (written !== key) location.hash = linkToKey(written)
+    else if (key === undefined) location.hash = link('keys', { in: folder })
+    else load()
   }
 
   async function erase() {
     const seen = record // it may change while the user is asked
-    const isTimed = seen.ttl || seen.lease
-    const text = isTimed ? 'If it is a lock, this releases it, and the next who waits has it.' : 'Its history stays until it is compacted.'
-    if (!await ask('Delete this key?', text, 'Delete')) return
-    try {
-      const { conflict } = await remove(seen.key, seen.revision)
-      record = undefined
-      beat()
-      await load()
-      if (conflict) {
-        pane.prepend(element('div', { class: 'notice failure', role: 'alert' },
-          element('strong', null, 'It was not deleted'), element('p', null, 'Somebody changed it meanwhile. This is what it is now.')))
-      }
-    } catch (problem) {
-      pane.prepend(failure(problem))
-    }
+    const text = seen.isLock ? 'It is a lock. This releases it, and the next client that waits gets it.' : 'Its history stays until it is compacted.'
+    if (await ask('Delete this key?', [nameOf(seen.key), element('br'), text], 'Delete')) remove(seen.key, seen.revision)
   }
 
   return {
@@ -139,6 +127,7 @@ export function recordPane() {
         asked++
         pane.replaceChildren(element('h1', { class: 'hint' }, 'Choose a key to see its value.'))
       } else {
+        history = historyOf(key)
         pane.replaceChildren(back(), title(), loading())
         load()
         if (compared || matchMedia('(max-width: 50rem)').matches) pane.querySelector('h1').focus() // the list is gone
@@ -148,6 +137,9 @@ export function recordPane() {
       if (key === undefined || edited || past || (compared && !failed)) return
       if (failed ? failed.passes : now !== revision || record?.ttl) load()
       revision = now
+    },
+    written() {
+      if (key !== undefined && !edited && !past && !compared) load()
     },
   }
 }

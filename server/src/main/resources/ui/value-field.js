@@ -70,6 +70,8 @@ export function valueField(content, draft, onText) {
     file: field('or a file', file),
     type: field('Type', type),
     focus: () => area.focus(),
+    /** For the controls on which `readOnly` has no effect. */
+    freeze: isFrozen => (file.disabled = indent.disabled = isFrozen),
     /** The `content`, which is text or bytes, and its `type`. */
     async read() {
       const [chosen] = file.files

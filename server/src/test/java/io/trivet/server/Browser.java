@@ -40,16 +40,20 @@ final class Browser implements AutoCloseable {
     static final String TAB = "\uE004";
     static final String ENTER = "\uE007";
     static final String CONTROL = "\uE009";
+    static final String SHIFT = "\uE008";
     static final String HOME = "\uE011";
     static final String LEFT = "\uE012";
     static final String RIGHT = "\uE014";
+    static final String DOWN = "\uE015";
 
     /** In pixels of CSS. */
     enum Screen {
         DESK(1280, 800, 1, "light"),
         DARK(1280, 800, 1, "dark"),
         ZOOMED(640, 400, 2, "light"),
-        PHONE(360, 740, 1, "light");
+        LAPTOP(1366, 650, 1, "light"),
+        PHONE(390, 664, 1, "light"),
+        NARROW(360, 740, 1, "light");
 
         private final int width;
         private final int height;
@@ -70,6 +74,7 @@ final class Browser implements AutoCloseable {
     private final Process driver;
     private final URI service;
     private final String session;
+    private Screen screen = Screen.DESK;
 
     /** @param profile an empty folder */
     Browser(Path profile) throws Exception {
@@ -132,9 +137,42 @@ final class Browser implements AutoCloseable {
         find("//body[contains(normalize-space(), \"" + text + "\")]");
     }
 
+    /** The text that is visible now. */
+    String text() {
+        return run("return document.body.innerText");
+    }
+
+    /** The text of the element with the focus. */
+    String focused() {
+        return run("return document.activeElement.textContent");
+    }
+
+    /** Waits until the page has reacted to the sizes of its elements. */
+    void awaitLayout() {
+        run("return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    }
+
+    /** Whether all of an element is on the screen, and nothing covers its top or bottom. */
+    boolean isOnScreen(String selector) {
+        awaitLayout();
+        String script = """
+                const node = document.querySelector('%s')
+                const { left, width, top, bottom } = node.getBoundingClientRect()
+                return [top + 1, bottom - 1].every(y => node.contains(document.elementFromPoint(left + width / 2, y)))""".formatted(selector);
+        return Boolean.parseBoolean(run(script));
+    }
+
+    /** Replaces what a field holds in one step. */
+    void paste(String selector, String text) {
+        run("const field = document.querySelector('%s'); field.focus(); field.select()".formatted(selector));
+        devTools("Input.insertText", Map.of("text", text));
+    }
+
     /** Clicks on what has this text: a link, a button, a name. */
     void click(String text) {
         String path = "//*[self::a or self::button or self::bdi or self::summary][normalize-space()=\"" + text + "\"]";
+        find(path);
+        awaitLayout();
         while (!act(path, "click", Map.of())) {}
     }
 
@@ -165,6 +203,7 @@ final class Browser implements AutoCloseable {
     /** Moves the pointer to a button, clicks, and leaves it there. */
     void tap(String text) {
         Map<String, String> button = Map.of(ELEMENT, find("//button[normalize-space()=\"" + text + "\"]"));
+        awaitLayout();
         post(
                 session + "/execute/sync",
                 Map.of("script", "arguments[0].scrollIntoView({block: 'center'})", "args", List.of(button)));
@@ -177,9 +216,22 @@ final class Browser implements AutoCloseable {
 
     /** Presses keys, one after the other, wherever the focus is. */
     void press(String... keys) {
-        List<Map<String, String>> actions = Stream.of(keys)
-                .flatMap(key -> Stream.of("keyDown", "keyUp").map(type -> Map.of("type", type, "value", key)))
-                .toList();
+        strike(Stream.of(keys).flatMap(key -> Stream.of(down(key), up(key))).toList());
+    }
+
+    void pressWithShift(String key) {
+        strike(List.of(down(SHIFT), down(key), up(key), up(SHIFT)));
+    }
+
+    private static Map<String, String> down(String key) {
+        return Map.of("type", "keyDown", "value", key);
+    }
+
+    private static Map<String, String> up(String key) {
+        return Map.of("type", "keyUp", "value", key);
+    }
+
+    private void strike(List<Map<String, String>> actions) {
         post(session + "/actions", Map.of("actions", List.of(Map.of("type", "key", "id", "keys", "actions", actions))));
     }
 
@@ -188,12 +240,11 @@ final class Browser implements AutoCloseable {
      * everything that takes the focus. Saves a picture of each in {@code target/pictures}.
      */
     void checkScreens(String name) throws IOException {
-        Path pictures = Files.createDirectories(Path.of("target", "pictures"));
-        for (Screen screen : Screen.values()) {
-            use(screen);
+        for (Screen each : Screen.values()) {
+            use(each);
             String beside = run("return document.documentElement.scrollWidth - document.documentElement.clientWidth");
-            Files.write(pictures.resolve(name + "-" + screen.name().toLowerCase(Locale.ROOT) + ".png"), picture());
-            assertEquals("0", beside, "pixels beside the screen " + screen);
+            savePicture(name, true);
+            assertEquals("0", beside, "pixels beside the screen " + each);
         }
         use(Screen.DESK);
         for (JsonNode node : devTools("Accessibility.getFullAXTree", Map.of()).path("nodes")) {
@@ -206,6 +257,7 @@ final class Browser implements AutoCloseable {
     }
 
     void use(Screen screen) {
+        this.screen = screen;
         devTools(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of(
@@ -222,10 +274,18 @@ final class Browser implements AutoCloseable {
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", screen.colours))));
     }
 
-    private byte[] picture() {
+    /** Saves what is on the screen in {@code target/pictures}. */
+    void savePicture(String name) throws IOException {
+        savePicture(name, false);
+    }
+
+    private void savePicture(String name, boolean isWhole) throws IOException {
         JsonNode picture =
-                devTools("Page.captureScreenshot", Map.of("captureBeyondViewport", true, "optimizeForSpeed", true));
-        return Base64.getDecoder().decode(picture.get("data").asText());
+                devTools("Page.captureScreenshot", Map.of("captureBeyondViewport", isWhole, "optimizeForSpeed", true));
+        Files.write(
+                Files.createDirectories(Path.of("target", "pictures"))
+                        .resolve(name + "-" + screen.name().toLowerCase(Locale.ROOT) + ".png"),
+                Base64.getDecoder().decode(picture.get("data").asText()));
     }
 
     private JsonNode devTools(String command, Map<String, ?> parameters) {
@@ -252,8 +312,7 @@ final class Browser implements AutoCloseable {
                     .asText();
         } catch (WebDriverException e) {
             if (e.error.equals("no such element")) {
-                throw new AssertionError(
-                        "nothing is " + path + " on the page: " + run("return document.body.innerText"));
+                throw new AssertionError("nothing is " + path + " on the page: " + text());
             }
             throw e;
         }

@@ -89,12 +89,12 @@ class BrowserTest {
         String restore = browser.run("return document.querySelector('.primary').textContent");
         put("undo", "faster");
         browser.click(restore);
-        browser.see("Nothing was written");
+        browser.see("Not restored: undo");
         browser.see("1 +faster");
         assertEquals("faster", get("undo"));
-        browser.press(Browser.TAB, Browser.ENTER);
+        browser.click(restore);
         browser.click("Restore");
-        browser.see("The value is restored.");
+        browser.see("Restored: undo");
         assertEquals(first, get("undo"));
     }
 
@@ -376,7 +376,6 @@ class BrowserTest {
             browser.see("needs attention. A node is unreachable.");
             Poll.until(() -> browser.run("return document.title").equals("⚠ A node is unreachable · Help · Trivet"));
 
-            browser.click("Tokens");
             browser.click("Sign out");
             browser.type("Token", writer);
             browser.click("Sign in");
@@ -408,7 +407,7 @@ class BrowserTest {
             browser.see("You are signed in as root");
             browser.type("Name", "billing");
             browser.click("Create");
-            browser.see("The token of billing");
+            browser.see("Created: the token billing");
         }
     }
 

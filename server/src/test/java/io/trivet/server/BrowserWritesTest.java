@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("release:api")
 class BrowserWritesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String CONFLICT = "Somebody else has changed this meanwhile";
+    private static final String CONFLICT = "It was changed after you began to edit";
     private static final String SAVE = Browser.CONTROL + Browser.ENTER;
     private static final byte[] BINARY = {(byte) 0x89, 'P', 'N', 'G', 0, (byte) 0xff};
 
@@ -83,8 +83,8 @@ class BrowserWritesTest {
         edit("mine");
         put("k", "theirs");
         browser.click("Save");
-        browser.click("Keep theirs");
-        browser.see("Discard your change?");
+        browser.click("Keep what is stored");
+        browser.see("Discard your edit?");
         assertEquals("mine", browser.run("return document.querySelector('textarea').value"));
 
         browser.click("Discard");
@@ -180,7 +180,7 @@ class BrowserWritesTest {
         open("keys?new=1");
         browser.type("Key", "k");
         browser.type("Value", "mine");
-        browser.type("Ends after", "1h");
+        browser.type("Expires after", "1h");
         for (int press = 0; press < 2; press++) {
             browser.send("Key", Browser.ENTER);
             awaitWrites();
@@ -204,12 +204,12 @@ class BrowserWritesTest {
         String restore = browser.run("return document.querySelector('.primary').textContent");
         put("k", "theirs");
         browser.tap(restore);
-        browser.see("Nothing was written");
+        browser.see("This is the difference now");
         browser.tap(restore);
         awaitWrites();
         assertEquals("theirs", value());
         browser.click("Restore");
-        browser.see("The value is restored.");
+        browser.see("Restored: k");
         assertEquals("first", value());
     }
 
@@ -220,7 +220,7 @@ class BrowserWritesTest {
         put("k", "theirs");
         browser.see("theirs"); // behind the question
         browser.press(Browser.TAB, Browser.ENTER);
-        browser.see("It was not deleted");
+        browser.see("Not deleted: k");
         assertEquals("theirs", value());
 
         browser.click("Delete");
@@ -235,15 +235,15 @@ class BrowserWritesTest {
                 .path("id")
                 .asText();
         open("leases?id=" + lease);
-        browser.click("End it now");
-        browser.see("Its 0 keys");
+        browser.click("Revoke it now");
+        browser.see("its 0 keys");
         transact("{\"op\":\"put\",\"key\":\"newcomer\",\"value\":\"v\",\"lease\":\"" + lease + "\"}");
-        browser.click("End it");
-        browser.see("The lease was not ended");
+        browser.click("Revoke");
+        browser.see("Not revoked: the lease");
         browser.see("newcomer");
 
-        browser.click("End it now");
-        browser.click("End it");
+        browser.click("Revoke it now");
+        browser.click("Revoke");
         browser.see("There are no leases.");
     }
 
@@ -303,7 +303,7 @@ class BrowserWritesTest {
     /** Waits until the page has dealt with the responses to the writes that it has begun. */
     private static void awaitWrites() throws Exception {
         Poll.until(() -> browser.run("""
-                return Promise.all(writes).then(() => !document.querySelector('dialog:not([open]), .primary:disabled'))""").equals("true"));
+                return Promise.all(writes).then(() => !document.querySelector('dialog:not([open]), .writes .busy, textarea[readonly]'))""").equals("true"));
     }
 
     private static void edit(String text) {

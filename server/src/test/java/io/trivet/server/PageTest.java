@@ -67,11 +67,11 @@ class PageTest {
     }
 
     @Test
-    void when_allFilesAreLoaded_then_theyHaveLessThan152Kilobytes() throws Exception {
+    void when_allFilesAreLoaded_then_theyHaveLessThan180Kilobytes() throws Exception {
         int bytes = files().stream()
                 .mapToInt(file -> node.send("GET", "/ui/" + file, null).body().getBytes(StandardCharsets.UTF_8).length)
                 .sum();
-        assertTrue(bytes < 152_000, () -> bytes + " bytes");
+        assertTrue(bytes < 180_000, () -> bytes + " bytes");
     }
 
     private static List<String> files() throws Exception {

@@ -33,10 +33,12 @@ public final class PageHandler {
             "charts.js",
             "cluster.js",
             "compare.js",
+            "delete-folder.js",
             "diff.js",
             "difference.js",
             "dom.js",
             "editor.js",
+            "focus.js",
             "help.js",
             "history.js",
             "json.js",
@@ -53,13 +55,15 @@ public final class PageHandler {
             "record.js",
             "records.js",
             "route.js",
+            "search.js",
             "sign-in.js",
             "tokens.js",
             "usage.js",
             "value-field.js",
             "value.js",
             "verdict.js",
-            "watch.js");
+            "watch.js",
+            "writes.js");
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
