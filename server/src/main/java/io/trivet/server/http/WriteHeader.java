@@ -15,7 +15,8 @@ enum WriteHeader {
             "Kv-Ttl",
             "Kv-Lease"),
     LOCK("only /v1 has it, for writes of records and leases", "Kv-Lock"),
-    IDEMPOTENCY_KEY("only /v1 has it, for writes of records, leases and locks", "Idempotency-Key"),
+    IDEMPOTENCY_KEY(
+            "only /v1 has it, for writes of records, leases, locks and quotas, and for new tokens", "Idempotency-Key"),
     INCARNATION("only /v1 has it, for records, leases and locks", "Kv-Incarnation"),
     /** A part of a value cannot be written, so no call accepts it. */
     RANGE("a value is written as a whole", "Content-Range"),

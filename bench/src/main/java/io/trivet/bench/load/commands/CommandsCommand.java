@@ -81,7 +81,14 @@ public final class CommandsCommand extends Benchmark {
                 IntStream.range(0, keys)
                         .mapToObj(i -> "{\"key\":\"many/" + i + "\",\"value\":\"" + Run.VALUE + "\"}")
                         .toList());
-        Run.of(List.of(TRIVET, "import", "--format=trivet", "--partial", file.toAbsolutePath().toString()), environment);
+        Run.of(
+                List.of(
+                        TRIVET,
+                        "import",
+                        "--format=trivet",
+                        "--partial",
+                        file.toAbsolutePath().toString()),
+                environment);
         Files.delete(file);
     }
 
