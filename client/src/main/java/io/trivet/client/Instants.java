@@ -13,7 +13,8 @@ final class Instants {
 
     /** @param text as {@link Instant#toString} writes it */
     static Instant parse(String text) {
-        if (text.length() != MILLIS_LENGTH && text.length() != SECONDS_LENGTH) {
+        boolean isUsual = (text.length() == MILLIS_LENGTH || text.length() == SECONDS_LENGTH) && text.charAt(4) == '-';
+        if (!isUsual) {
             return Instant.parse(text);
         }
         return LocalDateTime.of(
