@@ -1,6 +1,7 @@
 package io.trivet.server.service;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,7 @@ class ShortTimeoutsTest {
             """)
     void when_aRequestFails_then_onlyAShortTimeoutAtAReadyNodeIsItsClientsDoing(
             String name, long timeout, long taken, boolean isReady, boolean isCutShort) {
-        ShortTimeouts timeouts = new ShortTimeouts(ofMillis(1000), () -> isReady);
+        ShortTimeouts timeouts = new ShortTimeouts(ofSeconds(1), () -> isReady);
         assertEquals(isCutShort, timeouts.hasCutShort(ofMillis(timeout), ofMillis(taken)), name);
     }
 }
