@@ -83,6 +83,16 @@ class CountedStatusTest {
         assertEquals(0, node.metric("trivet_operations_refused_total{reason=\"behind\"}"));
     }
 
+    /** An overloaded cluster stays ready, and its clients may all have such timeouts. */
+    @Test
+    void when_aHeartbeatIntervalPassesAtAReadyNode_then_theFailureCounts(@TempDir Path folder) throws Exception {
+        try (TestNode own = TestNode.settled(folder, "raft.election_timeout=1s")) {
+            assertEquals(504, own.status("GET", "/v1/kv/a?timeout=100ms", null, "Kv-Min-Revision", "999999"));
+            assertEquals(List.of("504"), awaitStatuses(own.port(), RECORD, 1));
+            assertEquals(1, own.metric("trivet_operations_refused_total{reason=\"behind\"}"));
+        }
+    }
+
     @Test
     @Tag("gate")
     void when_writesHaveTooShortATimeout_then_noneCountsAsUnknown(@TempDir Path folder) throws Exception {

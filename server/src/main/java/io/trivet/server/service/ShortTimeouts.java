@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells a client that has given up early from a cluster that has failed it, for the metrics. The members take a pause of less than an
- * election timeout for no fault, and neither does a node that waits for less than its default timeout. So a client that waits for less
- * than both shows no fault, unless its node knows of one and is not ready. Thread-safe; no method blocks.
+ * Tells a client that has given up early from a cluster that has failed it, for the metrics. A healthy cluster responds within
+ * a heartbeat interval, and within its default timeout. So a client that waits for less than both shows no fault, unless its node knows
+ * of one and is not ready. Any longer wait must count: a cluster that is overloaded, or stalls again and again, stays ready.
+ * Thread-safe; no method blocks.
  */
 public final class ShortTimeouts {
     /** Takes no timeout for short. */
@@ -17,6 +18,8 @@ public final class ShortTimeouts {
 
     /** A forwarded write has its timeout rounded down to this, so it may fail that much earlier. */
     private static final Duration PRECISION = Duration.ofMillis(1);
+
+    private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 10;
 
     private final Duration fault;
     private final BooleanSupplier isReady;
@@ -28,8 +31,8 @@ public final class ShortTimeouts {
     }
 
     public static ShortTimeouts of(NodeConfig config, ClusterService cluster) {
-        Duration fault = Collections.min(
-                List.of(config.raft().electionTimeout(), config.limits().defaultTimeout()));
+        Duration heartbeat = config.raft().electionTimeout().dividedBy(HEARTBEATS_PER_ELECTION_TIMEOUT);
+        Duration fault = Collections.min(List.of(heartbeat, config.limits().defaultTimeout()));
         return new ShortTimeouts(fault, () -> cluster.readiness().ok());
     }
 
