@@ -23,7 +23,7 @@ find_java() {
     fail "there is no java${home:+ in JAVA_HOME, which is $home}; install a JDK, 25 or newer"
   [[ $root != *:* ]] || fail "$root has a colon in its name, which ends a path for Java; rename the directory"
   # Most say their version in a file, which is quicker than to ask.
-  [ -n "$home" ] || home=$(readlink -f "$java")
+  [[ -n $home && -r $home/release ]] || home=$(readlink -f "$java")
   while read -r line; do
     if [[ $line =~ ^JAVA_VERSION=\"(.*)\" ]]; then version=${BASH_REMATCH[1]}; fi
   done 2> /dev/null < "${home%/bin/java}/release" || true

@@ -328,5 +328,11 @@ class LauncherIT {
         Files.writeString(home.resolve("release"), "IMPLEMENTOR=\"x\"\nJAVA_VERSION=\"21.0.2\"\n");
         assertEquals(
                 old.formatted("21.0.2"), checkout.run(environment, "bin/trivet").messages());
+
+        Path linked = Files.createDirectories(home.resolve("usr/bin")); // asking would start a second JVM each time
+        Files.createSymbolicLink(linked.resolve("java"), java);
+        String messages = checkout.run(Map.of("JAVA_HOME", linked.getParent().toString()), "bin/trivet")
+                .messages();
+        assertTrue(messages.contains(" is Java 21.0.2;"), messages);
     }
 }
