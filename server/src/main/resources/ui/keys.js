@@ -107,9 +107,15 @@ export function keysView() {
     if (isEntered) links()[0]?.focus({ preventScroll: true })
     isEntered = false
     update(erase, Boolean(folder && page?.entries.length) && button('Delete folder', eraseFolder, { class: 'danger' }))
+    showPages()
+  }
+
+  /** Tab stops at these buttons only after the last entry. From any other, that would scroll the chosen key off the screen. */
+  function showPages() {
+    const stop = { tabindex: tabStop === links().length - 1 ? 0 : -1 }
     update(pages,
-      page?.offset > 0 && button('Previous page', () => turn(-PAGE)),
-      page?.cursor && button('Next page', () => turn(page.entries.length)))
+      page?.offset > 0 && button('Previous page', () => turn(-PAGE), stop),
+      page?.cursor && button('Next page', () => turn(page.entries.length), stop))
   }
 
   async function turn(by) {
@@ -139,6 +145,7 @@ export function keysView() {
     if (index < 0) return
     tabStop = index
     links().forEach((entry, i) => (entry.tabIndex = i === index ? 0 : -1))
+    showPages()
   }
 
   async function eraseFolder() {
@@ -175,11 +182,14 @@ export function keysView() {
         entries.replaceChildren(loading())
         showFolder()
       }
+      // On a narrow screen, the record hides the list. The list returns at the place where it was left.
+      const left = entries.checkVisibility() ? undefined : links().find(entry => entry.ariaCurrent) ?? links()[tabStop]
       key = parameters.key
       for (const entry of links()) entry.ariaCurrent = entry.hash === linkTo(key) ? 'true' : null
       load()
       view.classList.toggle('has-record', key !== undefined || 'new' in parameters)
       pane.navigate(folder, parameters)
+      if (key === undefined) left?.focus()
     },
     pulse({ cluster, problem }) {
       if (problem) return

@@ -17,7 +17,7 @@ export function sideBySide(a, b) {
   const onCoarse = () => { hint.hidden = false }
   const rows = pairs(diff(a, b, MOST_LINE_EDITS, onCoarse), a.length)
   const isFarFromChange = at => rows.slice(Math.max(0, at - CONTEXT), at + CONTEXT + 1).every(([i, j]) => a[i] === b[j])
-  const more = (at, end, folds) => folded(`${number(end - at)} ${folds ? 'more' : 'equal'} lines`, () => draw(at, end, folds))
+  const more = (at, end, folds) => folded(`${number(end - at)} ${folds ? 'more' : 'equal'} ${end - at === 1 ? 'line' : 'lines'}`, () => draw(at, end, folds))
 
   /** @param folds whether equal lines are left out */
   function draw(at, end, folds) {

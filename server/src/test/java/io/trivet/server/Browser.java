@@ -41,6 +41,7 @@ final class Browser implements AutoCloseable {
     static final String ENTER = "\uE007";
     static final String CONTROL = "\uE009";
     static final String SHIFT = "\uE008";
+    static final String END = "\uE010";
     static final String HOME = "\uE011";
     static final String LEFT = "\uE012";
     static final String RIGHT = "\uE014";

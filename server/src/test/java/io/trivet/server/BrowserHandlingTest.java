@@ -36,6 +36,26 @@ class BrowserHandlingTest extends BrowserCase {
     }
 
     @Test
+    void when_aFolderHasSeveralPages_then_tabLeadsToTheNextOnlyFromTheLastKey() {
+        fill("k", 201);
+        browser.use(Browser.Screen.LAPTOP);
+        open("keys");
+        browser.see("Next page");
+        browser.run("document.querySelector('.entries a').focus()");
+        browser.press(Browser.DOWN, Browser.ENTER);
+        browser.see("Version");
+        browser.press(Browser.TAB);
+        assertEquals("Edit", browser.focused());
+        assertTrue(browser.isOnScreen(".entries [aria-current]"));
+
+        browser.pressWithShift(Browser.TAB);
+        browser.press(Browser.END, Browser.TAB, Browser.ENTER);
+        browser.see("k000200");
+        browser.press(Browser.TAB);
+        assertEquals("Previous page", browser.focused());
+    }
+
+    @Test
     void when_anotherClientWrites_then_theFocusStays_orGoesToTheNextKey() {
         fill("k", 201);
         open("keys?key=k000005");
@@ -60,16 +80,17 @@ class BrowserHandlingTest extends BrowserCase {
 
     @Test
     void when_theListGivesWayToARecordOnAPhone_then_theFocusFollows_andReturns() {
-        fill("k", 3);
+        fill("d/k", 150);
         browser.use(Browser.Screen.PHONE);
-        open("keys");
-        browser.click("k000001");
+        open("keys?in=d/");
+        browser.click("k000100");
         browser.see("Version");
-        assertEquals("k000001", browser.focused());
+        assertEquals("d/k000100", browser.focused());
         browser.pressWithShift(Browser.TAB);
         browser.press(Browser.ENTER);
         browser.see("Choose a key");
-        assertTrue(browser.focused().startsWith("k000001"), browser::focused);
+        assertTrue(browser.focused().startsWith("k000100"), browser::focused);
+        assertTrue(browser.isOnScreen(":focus"));
     }
 
     @Test
@@ -122,6 +143,17 @@ class BrowserHandlingTest extends BrowserCase {
         browser.press(Browser.TAB, Browser.ENTER);
         browser.see("Restored: k");
         assertEquals("first", value("k"));
+    }
+
+    @Test
+    void when_aDifferenceHidesOneLine_then_itSaysSo() throws IOException {
+        put("k", "old\n".repeat(201));
+        long revision =
+                JSON.readTree(call("GET", "/v1/kv", null)).path("revision").asLong();
+        put("k", "new\n".repeat(201));
+        open("keys?key=k&from=" + revision);
+        browser.see("1 more line");
+        assertEquals("… 1 more line", browser.run("return document.querySelector('.lines button').textContent"));
     }
 
     @Test
