@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** {@code etcdserverpb.Lease/LeaseKeepAlive}: each message renews a lease. */
 final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
     private final MessageStream<LeaseKeepAliveRequest> stream;
-    private final PendingMemory memory;
     private final OrderedResponses responses;
     private final Function<LeaseKeepAliveRequest, CompletableFuture<Supplier<Message>>> renew;
     private boolean isHalfClosed;
@@ -25,7 +24,6 @@ final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
             PendingMemory memory,
             Function<LeaseKeepAliveRequest, CompletableFuture<Supplier<Message>>> renew) {
         this.stream = stream;
-        this.memory = memory;
         this.responses = new OrderedResponses(stream, memory);
         this.renew = renew;
     }
@@ -56,6 +54,6 @@ final class KeepAliveCall implements StreamedCall<LeaseKeepAliveRequest> {
 
     @Override
     public void closed() {
-        memory.close(); // renewals in flight still take effect
+        responses.close(); // renewals in flight still take effect
     }
 }

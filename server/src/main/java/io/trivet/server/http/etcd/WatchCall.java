@@ -426,7 +426,7 @@ final class WatchCall implements StreamedCall<WatchRequest> {
     public void closed() {
         isClosed = true;
         received.clear();
-        memory.close();
+        responses.close();
         if (timer != null) {
             timer.remove();
         }

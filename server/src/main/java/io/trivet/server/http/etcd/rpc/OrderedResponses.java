@@ -40,6 +40,12 @@ public final class OrderedResponses {
         add(CompletableFuture.completedFuture(() -> response));
     }
 
+    /** Drops the responses, and releases their memory. A stream that has ended stays until its client has read that. */
+    public void close() {
+        pending.clear();
+        memory.close();
+    }
+
     public boolean isEmpty() {
         return pending.isEmpty();
     }
