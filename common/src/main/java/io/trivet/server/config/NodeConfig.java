@@ -75,6 +75,17 @@ public record NodeConfig(
             return address;
         }
 
+        /** Each message looks up its member. A record's own methods are slow for that until the second compiler has them. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Address that && port == that.port && host.equals(that.host);
+        }
+
+        @Override
+        public int hashCode() {
+            return host.hashCode() * 31 + port;
+        }
+
         /**
          * Whether it stands for all addresses of the machine: a node can listen on it, but no client can connect to it.
          */

@@ -13,7 +13,21 @@ final class HttpMetrics {
     /** All other methods are counted together; otherwise a client could create any number of meters. */
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS");
 
-    private record Labels(String route, String method, int status) {}
+    /** Each request looks up its timer. A record's own methods are slow for that until the second compiler has them. */
+    private record Labels(String route, String method, int status) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Labels that
+                    && status == that.status
+                    && route.equals(that.route)
+                    && method.equals(that.method);
+        }
+
+        @Override
+        public int hashCode() {
+            return (route.hashCode() * 31 + method.hashCode()) * 31 + status;
+        }
+    }
 
     private final Metrics metrics;
     private final Map<Labels, Timer> timers = new ConcurrentHashMap<>();
