@@ -22,8 +22,10 @@ class CommandsBenchIT {
                 Duration.ofMinutes(5),
                 "bin/bench",
                 "commands",
-                "--keys=1500",
-                "--rounds=1",
+                "--keys",
+                "1500",
+                "--rounds",
+                "1",
                 "--tls",
                 "--report",
                 report);
