@@ -99,9 +99,9 @@ case_empty() {
   put colour blue
 
   lose trivet-0
-  not upgrade --timeout 15s
+  times_out upgrade
   unformed
-  not helm rollback trivet 1 --wait --timeout 15s
+  times_out helm rollback trivet 1 --wait
   unformed
   prints 'no cluster is formed' kubectl logs job/trivet-init
 
@@ -176,7 +176,7 @@ case_scale() {
   # Interrupted between the hooks, as no pod can be created. The old volumes are still there.
   kubectl create quota none --hard limits.memory=1500Mi
   eventually prints Gi kubectl get quota none -o jsonpath='{.status.used}'
-  not upgrade --set replicas=3 --timeout 20s
+  times_out upgrade --set replicas=3
   prints '(unreachable.*){2}' kubectl exec trivet-0 -- trivet member list
   kubectl delete quota none
   upgrade --set replicas=3
@@ -196,7 +196,7 @@ case_mistakes() {
   say "nodes that cannot start, so an upgrade without a cluster"
   not install_open --set 'extraEnv[0].name=TRIVET_JAVA_OPTS,extraEnv[0].value=-Xmx1k' --timeout 10s
   not kubectl get configmap trivet-formed
-  not upgrade --set-json 'extraEnv=[]' --timeout 30s
+  times_out upgrade --set-json 'extraEnv=[]'
   delete_pods -l app=trivet
   unformed
   kubectl exec trivet-0 -- trivet init
@@ -225,7 +225,7 @@ case_mistakes() {
 case_unfit() {
   not install_chart --timeout 20s --set-json 'affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution=
     [{"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "trivet"}}}]'
-  not upgrade --set replicas=1 --timeout 20s
+  times_out upgrade --set replicas=1
   eventually kubectl exec trivet-0 -- trivet init --wait 10s
   upgrade --set replicas=1
   voters 1

@@ -54,6 +54,18 @@ install_open() { install_chart --set trustNetwork=true "$@"; }
 upgrade() { say "upgrade $*" && helm upgrade trivet $chart --reuse-values --wait "$@" > /dev/null; }
 render() { helm template trivet $chart --set "image.repository=$REPOSITORY" "$@"; }
 
+# times_out COMMAND…: Helm applies a change, and waits in vain for the pods. Its timeout also limits the first hook, which
+# a busy machine delays. So the command is repeated with a longer one until that hook has passed.
+times_out() {
+  local seconds output
+  for seconds in 15 30 60 120; do
+    output=$(not "$@" --timeout ${seconds}s 2>&1) || fail "it has succeeded: $*"
+    [[ $output = *'Job in progress'* ]] || break
+    say "the first hook took over $seconds s"
+  done
+  prints 'StatefulSet/[^ ]+ not ready' echo "$output"
+}
+
 # refused REGEX COMMAND…: an upgrade fails with this in Helm's error or in its first hook's log, and changes nothing.
 refused() {
   local before output
