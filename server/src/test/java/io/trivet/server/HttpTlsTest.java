@@ -188,6 +188,7 @@ class HttpTlsTest {
                 "auth.client_certificates=true",
                 "members[0].http=127.0.0.1:" + port,
                 "cluster.form=true",
+                "http.tls.optional=false",
                 "http.listen=0.0.0.0:" + port);
         makeToken(client, "billing");
         try (Socket other = connect(certified("else", ca), "127.0.0.1", 0)) {

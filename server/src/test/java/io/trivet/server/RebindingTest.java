@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.RawHttp.Answer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,11 +19,13 @@ class RebindingTest {
     @TempDir
     Path folder;
 
+    /** Always in plaintext, as the node has no certificate for a page's name. */
     private static Answer ask(TestNode node, String call, String host, String more) throws IOException {
-        return RawHttp.exchange(
-                node.port(),
-                call + " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: http://" + host + "\r\n" + more
-                        + "Content-Length: 0\r\n\r\n");
+        try (RawHttp http = new RawHttp(new Socket(InetAddress.getLoopbackAddress(), node.port()))) {
+            http.send(call + " HTTP/1.1\r\nHost: " + host + "\r\nOrigin: http://" + host + "\r\n" + more
+                    + "Content-Length: 0\r\n\r\n");
+            return http.read();
+        }
     }
 
     @Test
