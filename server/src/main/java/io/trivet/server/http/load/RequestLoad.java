@@ -131,8 +131,7 @@ public final class RequestLoad {
                     RecordJson.put(prefix, "prefix", rate.item().array());
                     prefix.put("requests_per_second", rounded(rate.perSecond()));
                 });
-        body.putArray("slow_requests")
-                .addAll(slow.last().stream().map(SlowRequest::json).toList());
+        body.putArray("slow_requests").addAll(slow.last());
         return body;
     }
 

@@ -1,5 +1,6 @@
 package io.trivet.server.http.load;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ImmutableList;
 import io.trivet.server.concurrent.Scheduler;
@@ -27,7 +28,10 @@ final class SlowRequests {
     private final Scheduler scheduler;
     private final Consumer<String> log;
     private final Executor writer;
-    private final Queue<SlowRequest> last = EvictingQueue.create(KEPT);
+
+    /** Only their JSON, which is short. A request's subject can have megabytes, for which nothing is reserved any more. */
+    private final Queue<JsonNode> last = EvictingQueue.create(KEPT);
+
     private long second;
     private int lines;
     private int others;
@@ -60,12 +64,12 @@ final class SlowRequests {
     }
 
     private SlowRequest keep(SlowRequest request) {
-        last.add(request);
+        last.add(request.json());
         return request;
     }
 
-    /** The requests that were logged last, newest first. */
-    synchronized List<SlowRequest> last() {
+    /** The requests that were logged last, newest first. The caller must not change them. */
+    synchronized List<JsonNode> last() {
         return ImmutableList.copyOf(last).reverse();
     }
 

@@ -2,11 +2,13 @@ package io.trivet.server.http.load;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.server.auth.Caller;
 import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.http.message.AuditSubject;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -59,7 +61,23 @@ class SlowRequestsTest {
             scheduler.advance(SECOND);
         }
         assertEquals(SlowRequests.KEPT, slow.last().size());
-        assertEquals(texts, slow.last().get(0).millis());
+        assertEquals(texts, slow.last().get(0).path("millis").asInt());
+    }
+
+    @Test
+    void when_aRequestIsKept_then_itsSubjectIsNot() {
+        WeakReference<JsonNode> subject = addAbout("key=k&".repeat(30_000));
+
+        System.gc();
+
+        assertTrue(subject.refersTo(null));
+        assertEquals("/v1/watch", slow.last().getFirst().path("route").asText());
+    }
+
+    private WeakReference<JsonNode> addAbout(String query) {
+        AuditSubject subject = AuditSubject.ofQuery(query);
+        slow.add(() -> new SlowRequest(Instant.EPOCH, "GET", "/v1/watch", 200, CALLER, subject, 1, Map.of()));
+        return new WeakReference<>(subject.fields());
     }
 
     @Test
