@@ -33,7 +33,7 @@ class HttpWireTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = TestNode.ready(folder, "limits.max_value=1MiB");
+        node = TestNode.ready(folder, "limits.max_value=1MiB", "http.request_header_timeout=1m");
     }
 
     @ParameterizedTest

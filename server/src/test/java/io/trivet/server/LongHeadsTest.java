@@ -80,7 +80,7 @@ class LongHeadsTest {
 
     @Test
     void when_headsStall_then_theyAreRefused_onceAnotherNeedsTheirMemory() throws Exception {
-        start("http.request_header_timeout=1m");
+        start();
         List<RawHttp> stalled = begin(6);
         RawHttp other = connect();
 
@@ -151,7 +151,8 @@ class LongHeadsTest {
     }
 
     private void start(String... settings) throws Exception {
-        List<String> all = new ArrayList<>(List.of("limits.max_inflight_bytes=8MiB", "limits.max_value=1MiB"));
+        List<String> all = new ArrayList<>(
+                List.of("limits.max_inflight_bytes=8MiB", "limits.max_value=1MiB", "http.request_header_timeout=1m"));
         all.addAll(List.of(settings));
         node = TestNode.ready(folder, all.toArray(String[]::new));
     }
@@ -161,7 +162,10 @@ class LongHeadsTest {
         List<RawHttp> heads = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             heads.add(connect());
-            heads.getLast().send(BEGINNING);
+            heads.getLast().send(BEGINNING.substring(0, 1)); // all handshakes first, or the first heads would stall
+        }
+        for (RawHttp head : heads) {
+            head.send(BEGINNING.substring(1));
         }
         Poll.until(() -> node.metric(MEMORY) > SIX_HEADS);
         return heads;
