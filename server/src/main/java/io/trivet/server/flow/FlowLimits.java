@@ -41,7 +41,7 @@ public final class FlowLimits {
     private static final int WATCHED_KEY_COPIES = 2;
 
     /** The memory of a stream's message without its bytes, until its response is sent. A renewal in flight takes most. */
-    private static final int MESSAGE_BYTES = 1_500;
+    private static final int MESSAGE_BYTES = 1_600;
 
     /** The memory overhead of each key of a sorted range. */
     public static final int SORTED_KEY_BYTES = 24;
