@@ -59,7 +59,7 @@ public record AuditSubject(ObjectNode fields, boolean isRead) {
         return new AuditSubject(fields, false);
     }
 
-    /** Returns the subject for keeping after its request. A grant is as long as a body, and only for the audit log. */
+    /** Returns the subject for the log of slow requests. A grant is as long as a body, and only for the audit log. */
     public AuditSubject withoutGrant() {
         return fields.has(GRANT) ? none() : this;
     }
