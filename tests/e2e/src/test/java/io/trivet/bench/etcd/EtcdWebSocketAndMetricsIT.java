@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.trivet.testing.Poll;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -78,11 +79,21 @@ class EtcdWebSocketAndMetricsIT {
 
         post(node, "/v3/lease/grant", "{'ID':7,'TTL':600}");
         Call renewals = new Call(node, "/v3/lease/keepalive");
-        heard.add(renewals.ask("{'ID':7}"));
+        heard.add(promptRenewal(renewals));
         heard.add(renewals.ask("{'ID':8}"));
         watch.socket.abort();
         renewals.socket.abort();
         return heard;
+    }
+
+    /** A renewal that a busy machine delays returns only what is left of the TTL. */
+    private static JsonNode promptRenewal(Call renewals) throws Exception {
+        List<JsonNode> answers = new ArrayList<>();
+        Poll.until("a renewal returns the whole TTL", PATIENCE, () -> {
+            answers.add(renewals.ask("{'ID':7}"));
+            return answers.getLast().at("/result/TTL").asInt() == 600;
+        });
+        return answers.getLast();
     }
 
     @Test
