@@ -7,6 +7,7 @@ import io.trivet.server.archive.TimelineId;
 import io.trivet.server.archive.bucket.Bucket;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,22 +66,48 @@ final class ForkFinder {
 
     /** Returns what to record as a fork, or null if there is no fork. */
     @Nullable Claim claim(boolean isWitnessed) throws IOException, MemberException {
-        ObjectName own = lastOwn();
+        NavigableMap<Long, List<ObjectName>> candidates = candidates();
+        ObjectName own = lastOwn(candidates);
         if (!isWitnessed && (own == null || others.contains(own.writer()) || (others.isEmpty() && !hasFork))) {
             return null;
         }
-        long proved = own == null ? 0 : own.end().index();
-        return session == null
-                ? new Claim(timeline, proved, proved, ObjectName.newWriter())
-                : new Claim(timeline, proved, last.index(), session.writer());
+        long end = own == null ? 0 : own.end().index();
+        if (session != null) {
+            return new Claim(timeline, end, last.index(), session.writer());
+        } else if (own == null) {
+            return new Claim(timeline, 0, 0, ObjectName.newWriter());
+        }
+        excludeRivals(own.writer(), candidates.headMap(end, true).values());
+        return new Claim(timeline, Math.min(end, limit), end, own.writer());
+    }
+
+    /**
+     * An object proves the earlier ones of its writer, but not those that other writers have stored beside them. Each
+     * of these needs a proof of its own.
+     *
+     * @param ends the objects up to the proved one, in the order of their end index
+     */
+    private void excludeRivals(String writer, Collection<List<ObjectName>> ends) throws MemberException {
+        List<ObjectName> names = ends.stream().flatMap(List::stream).toList();
+        List<ObjectName> own =
+                names.stream().filter(name -> name.writer().equals(writer)).toList();
+        Set<Stamp> proved = own.stream().map(name -> name.end().stamp()).collect(Collectors.toSet());
+        long start = own.stream().mapToLong(ObjectName::after).min().orElseThrow();
+        for (ObjectName name : names) {
+            if (name.end().index() > start
+                    && !proved.contains(name.end().stamp())
+                    && prove(name) != EntryEvidence.HAS) {
+                exclude(name);
+            }
+        }
     }
 
     /**
      * The furthest object that is proved to be the cluster's, before any that is not. If several end with the same
      * entry, the first that archived it.
      */
-    private @Nullable ObjectName lastOwn() throws IOException, MemberException {
-        for (List<ObjectName> names : candidates().descendingMap().values()) {
+    private @Nullable ObjectName lastOwn(NavigableMap<Long, List<ObjectName>> candidates) throws MemberException {
+        for (List<ObjectName> names : candidates.descendingMap().values()) {
             List<ObjectName> own = new ArrayList<>();
             for (ObjectName name : names) {
                 EntryEvidence evidence = name.end().index() > limit ? EntryEvidence.NONE : prove(name);
