@@ -10,9 +10,6 @@ import java.nio.charset.StandardCharsets;
 
 /** Counts the bytes that the records of a response take in the client's format. */
 final class ResponseSize {
-    private static final long MAX_JSON_BYTES = 8 << 20;
-    private static final long MAX_PROTOBUF_BYTES = 16 << 20;
-
     /** The overhead of a record in JSON: field names, numbers and timestamps. */
     private static final int JSON_FIELDS = 210;
 
@@ -38,7 +35,7 @@ final class ResponseSize {
     }
 
     boolean isTooLarge() {
-        return bytes > (format == ResponseFormat.PROTOBUF ? MAX_PROTOBUF_BYTES : MAX_JSON_BYTES);
+        return bytes > format.maxBytes();
     }
 
     /** The size of a byte string in JSON. Text has some characters escaped; anything else is encoded in base64. */

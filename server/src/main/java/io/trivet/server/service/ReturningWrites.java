@@ -71,25 +71,35 @@ final class ReturningWrites {
             Proposer proposal) {
         Deadline deadline = deadlines.get();
         int largest = kibibytes(largestResult(write));
+        Proposer proposer = (bytes, until) -> withResultCounted(proposal.propose(bytes, until), bytes, memory);
         if (!responses.hasWaiting() && responses.used() <= responses.limit() / 2 && unmeasured.tryAcquire(largest)) {
             return CompletableFuture.completedFuture(0L)
-                    .thenCompose(bytes -> proposal.propose(bytes, deadline))
+                    .thenCompose(bytes -> proposer.propose(bytes, deadline))
                     .whenComplete((outcome, failure) -> unmeasured.release(largest));
         }
         return measure(write, deadline, thread)
                 .thenComposeAsync(
                         bytes -> bytes <= FlowLimits.REQUEST_BYTES
-                                ? proposal.propose(bytes, deadline.postponedTo(access.scheduler.nanoTime()))
-                                : whenReserved(bytes, memory, () -> proposal.propose(bytes, deadlines.get())),
+                                ? proposer.propose(bytes, deadline.postponedTo(access.scheduler.nanoTime()))
+                                : whenReserved(bytes, memory, () -> proposer.propose(bytes, deadlines.get())),
                         task -> Threads.execute(thread, task));
     }
 
-    /** The memory of a result whose records are as long as allowed, with a copy while it is encoded. */
+    /** The memory of a result whose records are as long as allowed, with a copy of each, up to the limit of a response. */
     private long largestResult(Command write) {
-        List<Operation> reads = reads(write).then();
-        return reads.stream().anyMatch(Operation::hasRange)
-                ? FlowLimits.RESULT_BYTES
-                : Math.min(FlowLimits.RESULT_BYTES, 2L * reads.size() * maxRecordBytes);
+        Command.Transaction reads = reads(write);
+        double records =
+                reads.then().stream().mapToDouble(ReturningWrites::mostRecords).sum();
+        return Math.min(reads.responseFormat().maxBytes(), (long) (2 * records * maxRecordBytes));
+    }
+
+    private static double mostRecords(Operation read) {
+        long limit = switch (read) {
+            case Operation.ListRange list -> list.limit();
+            case Operation.Select select -> select.filter().limit();
+            default -> 1;
+        };
+        return limit == 0 ? Double.POSITIVE_INFINITY : limit;
     }
 
     private static int kibibytes(long bytes) {
@@ -126,13 +136,29 @@ final class ReturningWrites {
 
     private CompletableFuture<Outcome> whenReserved(
             long bytes, WriteService.ResponseMemory memory, Supplier<CompletableFuture<Outcome>> propose) {
-        return memory.reserve(bytes).thenCompose(isReserved -> {
+        return memory.reserve().apply(bytes).thenCompose(isReserved -> {
             if (!isReserved) {
                 throw FailureException.unavailable(Cause.OVERLOADED, FailureException.UNREAD_RESPONSES);
             }
-            return bytes > FlowLimits.READ_BYTES
-                    ? propose.get().thenApplyAsync(Function.identity(), largeResults)
-                    : propose.get();
+            return propose.get();
+        });
+    }
+
+    /**
+     * Hands a large result to {@link #largeResults}, and counts it while it waits there. The result itself decides, as
+     * the records may not have been measured, or have grown since. A failure bypasses the executor.
+     */
+    private CompletableFuture<Outcome> withResultCounted(
+            CompletableFuture<Outcome> proposed, long measured, WriteService.ResponseMemory memory) {
+        return proposed.thenApplyAsync(Function.identity(), completion -> {
+            long bytes = Math.max(measured, ResultSize.of(proposed.resultNow()));
+            if (bytes <= FlowLimits.READ_BYTES) {
+                completion.run();
+                return;
+            } else if (bytes > measured) {
+                memory.count().accept(bytes);
+            }
+            largeResults.execute(completion);
         });
     }
 

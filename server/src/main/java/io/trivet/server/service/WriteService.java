@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +38,20 @@ public final class WriteService {
         this.returning = new ReturningWrites(access, maxRecordBytes);
     }
 
-    /** Reserves memory for the response to a write. */
-    @FunctionalInterface
-    public interface ResponseMemory {
-        /** Waits for the reservation, on the write's thread. The result is false on timeout. */
-        CompletableFuture<Boolean> reserve(long bytes);
+    /**
+     * The memory for the response to a write. Both functions take its length, and run on the write's thread.
+     *
+     * @param reserve waits for the reservation, before the write; the result is false on timeout
+     * @param count counts a result that is longer than its reservation, or has none
+     */
+    public record ResponseMemory(LongFunction<CompletableFuture<Boolean>> reserve, LongConsumer count) {
+        private static final ResponseMemory NONE =
+                new ResponseMemory(bytes -> CompletableFuture.completedFuture(true), bytes -> {});
     }
 
     /** Commits and applies a write whose records are not sent to a client. */
     public CompletableFuture<Outcome> write(Write write, Duration timeout, Executor thread) {
-        return write(
-                write, timeout, QueueTimeout.of(timeout), thread, bytes -> CompletableFuture.completedFuture(true));
+        return write(write, timeout, QueueTimeout.of(timeout), thread, ResponseMemory.NONE);
     }
 
     /**

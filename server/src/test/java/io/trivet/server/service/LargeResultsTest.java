@@ -31,6 +31,7 @@ import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.OutcomeCodec;
@@ -40,11 +41,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,6 +57,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Reads and writes that return a large record, beside those that return a small one. */
 class LargeResultsTest {
@@ -75,6 +82,12 @@ class LargeResultsTest {
 
     /** The reservations that writes have asked for, by their lengths. */
     private final Map<Long, CompletableFuture<Boolean>> asked = new ConcurrentHashMap<>();
+
+    /** The lengths of the results that had no reservation. */
+    private final List<Long> counted = new CopyOnWriteArrayList<>();
+
+    private final WriteService.ResponseMemory responseMemory =
+            new WriteService.ResponseMemory(this::reserve, counted::add);
 
     @BeforeEach
     void open(@TempDir Path folder) {
@@ -163,7 +176,7 @@ class LargeResultsTest {
                 TIMEOUT,
                 FRESH.queueTimeout(),
                 Runnable::run,
-                this::reserve);
+                responseMemory);
         CompletableFuture<Boolean> room = awaitReservation(1_400_000);
         assertEquals(List.of(), log.proposed);
 
@@ -222,6 +235,64 @@ class LargeResultsTest {
                 Outcome.Transacted.class, write(new Operation.Get(SMALL)).getNow(null));
     }
 
+    static Stream<Command> largeResults() {
+        Operation get = new Operation.Get(LARGE);
+        Stream<Command> transactions = Stream.of(
+                        get,
+                        new Operation.Put(LARGE, SMALL, "", Lifetime.FOREVER, Set.of(Operation.Option.RETURN_PREVIOUS)),
+                        new Operation.Delete(LARGE, true),
+                        new Operation.DeleteRange(KeyRange.ALL, 0, true),
+                        new Operation.ListRange(KeyRange.ALL, 10, false, true),
+                        new Operation.Select(KeyRange.ALL, 0, RangeFilter.ALL),
+                        new Operation.Nested(transaction(get)))
+                .map(LargeResultsTest::transaction);
+        LockRequest request = new LockRequest(OTHER, OTHER, "", new Lifetime.Ttl(1_000), "1s");
+        return Stream.concat(transactions, Stream.of(new Command.Lock(LARGE, request, false)));
+    }
+
+    /** Otherwise all I/O threads would encode such results at once, with several copies each. */
+    @ParameterizedTest
+    @MethodSource("largeResults")
+    void when_aResultWithoutAReservationIsLarge_then_itIsCounted_andLeavesItsThread(Command command) {
+        assertNotEquals(Thread.currentThread(), threadThatCompletes(command));
+        assertEquals(Map.of(), asked);
+        assertEquals(1, counted.size());
+        assertEquals(1_400_000, counted.getFirst(), 10_000.0);
+    }
+
+    @Test
+    void when_aResultIsSmall_then_itStaysOnItsThread() {
+        assertEquals(Thread.currentThread(), threadThatCompletes(transaction(new Operation.Get(SMALL))));
+        assertEquals(List.of(), counted);
+    }
+
+    @Test
+    void when_aRecordGrowsAfterItWasMeasured_then_theResultIsCounted() {
+        fillResponses();
+        CompletableFuture<Outcome> write = write(new Operation.Get(LARGE));
+        CompletableFuture<Boolean> room = awaitReservation(1_400_000);
+        log.apply(List.of(
+                new Command.Put(LARGE, "x".repeat(1_500_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS)));
+
+        room.complete(true);
+
+        assertInstanceOf(Outcome.Transacted.class, write.join());
+        assertEquals(1, counted.size());
+        assertEquals(1_500_000, counted.getFirst(), 10_000.0);
+    }
+
+    /** Runs a write with this thread as its I/O thread. */
+    private Thread threadThatCompletes(Command command) {
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        CompletableFuture<Thread> completing = new CompletableFuture<>();
+        var _ = writes.write(new Write(command), TIMEOUT, FRESH.queueTimeout(), tasks::add, responseMemory)
+                .thenRun(() -> completing.complete(Thread.currentThread()));
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        return completing.join();
+    }
+
     private List<CompletableFuture<?>> reads(byte[] key) {
         Command.Transaction get = new Command.Transaction(List.of(), List.of(new Operation.Get(key)), List.of());
         ReadOptions past = new ReadOptions(FRESH.consistency(), null, 0, store.revision(), TIMEOUT);
@@ -231,15 +302,15 @@ class LargeResultsTest {
                 reads.read(get, FRESH, Runnable::run));
     }
 
-    private CompletableFuture<Outcome> write(Operation... returning) {
+    private static Command.Transaction transaction(Operation... returning) {
         List<Operation> operations = Stream.concat(Stream.of(new Operation.Delete(OTHER, false)), Stream.of(returning))
                 .toList();
+        return new Command.Transaction(List.of(), operations, List.of());
+    }
+
+    private CompletableFuture<Outcome> write(Operation... returning) {
         return writes.write(
-                new Write(new Command.Transaction(List.of(), operations, List.of())),
-                TIMEOUT,
-                FRESH.queueTimeout(),
-                Runnable::run,
-                this::reserve);
+                new Write(transaction(returning)), TIMEOUT, FRESH.queueTimeout(), Runnable::run, responseMemory);
     }
 
     private void fillResponses() {

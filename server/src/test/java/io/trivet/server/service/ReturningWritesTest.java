@@ -8,8 +8,11 @@ import io.trivet.server.concurrent.ManualScheduler;
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Command.Transaction.ResponseFormat;
 import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Operation;
+import io.trivet.statemachine.command.RangeFilter;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.storage.StoreOptions;
@@ -66,7 +69,10 @@ class ReturningWritesTest {
 
     private void write(int records) {
         List<Operation> gets = Collections.nCopies(records, new Operation.Get(KEY));
-        Write write = new Write(new Command.Transaction(List.of(), gets, List.of()));
+        write(new Write(new Command.Transaction(List.of(), gets, List.of())));
+    }
+
+    private void write(Write write) {
         for (int i = 0; i < WRITES; i++) {
             var _ = service.write(write, Duration.ofSeconds(5), Runnable::run);
         }
@@ -77,6 +83,20 @@ class ReturningWritesTest {
     @CsvSource({"1, 24", "2, 12", "100, 9"})
     void when_theirLargestResultsWouldFit_then_theyDoNotWaitForTheStore(int records, int atOnce) {
         write(records);
+        assertEquals(atOnce, proposed.size());
+    }
+
+    /** A limit of 1 is how etcd's clients ask for the owner of a lock. */
+    @ParameterizedTest
+    @CsvSource({"JSON, 0, 9", "PROTOBUF, 0, 4", "PROTOBUF, 1, 24", "PROTOBUF, 9223372036854775807, 4"})
+    void when_theyReturnARange_then_itsLimitAndTheFormatBoundTheirResults(
+            ResponseFormat format, long limit, int atOnce) {
+        RangeFilter filter =
+                new RangeFilter(limit, RangeFilter.Order.NONE, RangeFilter.Target.KEY, 0, 0, 0, 0, false, false);
+        List<Operation> select = List.of(new Operation.Select(KeyRange.ALL, 0, filter));
+
+        write(new Write(new Command.Transaction(List.of(), select, List.of(), format, 0)));
+
         assertEquals(atOnce, proposed.size());
     }
 

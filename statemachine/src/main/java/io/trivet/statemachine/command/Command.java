@@ -149,7 +149,12 @@ public sealed interface Command {
 
         public enum ResponseFormat {
             JSON,
-            PROTOBUF
+            PROTOBUF;
+
+            /** A transaction is rejected if its records would take more in the response. */
+            public long maxBytes() {
+                return this == JSON ? 8 << 20 : 16 << 20;
+            }
         }
 
         public Transaction {

@@ -68,7 +68,7 @@ public final class ClientWrites {
                         request.timeout(),
                         request.queueTimeout(),
                         request.executor(),
-                        request::reserveResponse));
+                        new WriteService.ResponseMemory(request::reserveResponse, request::countResponse)));
     }
 
     /** Runs a transaction through the log or, if it cannot change anything, as a linearizable read. */

@@ -336,6 +336,11 @@ public final class Request {
                 () -> Flow.memory(exchange).reserveResponse(Flow.responseBytes(exchange, bytes)));
     }
 
+    /** Counts the content of a response that is in memory already, and waits to be encoded. */
+    public void countResponse(long bytes) {
+        Flow.memory(exchange).takeResponse(Flow.responseBytes(exchange, bytes));
+    }
+
     /**
      * Reserves the memory for a transaction with this number of {@linkplain PartLimit parts}, and then runs the work
      * that decodes it. Fails with 503 if there is none in time.
