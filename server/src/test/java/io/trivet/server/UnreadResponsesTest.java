@@ -52,6 +52,20 @@ class UnreadResponsesTest {
         assertEquals(200, node.status("GET", "/v1/kv/short", null));
     }
 
+    @Test
+    void when_oneResultOfAWriteIsFarAboveTheLimit_then_itIsSent(@TempDir Path other) throws Exception {
+        try (TestNode small = TestNode.ready(other, "limits.max_value=64KiB", "limits.max_inflight_bytes=1MiB")) {
+            assertEquals(201, small.status("PUT", "/v1/kv/v", "x".repeat(60_000)));
+            String gets = ",{\"op\":\"get\",\"key\":\"v\"}".repeat(40);
+
+            HttpResponse<String> write =
+                    small.send("POST", "/v1/txn", "{\"then\":[{\"op\":\"delete\",\"key\":\"k\"}" + gets + "]}");
+
+            assertEquals(200, write.statusCode(), write::body);
+            assertTrue(write.body().length() > 2 * MIB);
+        }
+    }
+
     /** The transaction succeeds if the stalled clients are gone in time. */
     @Test
     @Tag("gate")

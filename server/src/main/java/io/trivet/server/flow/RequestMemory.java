@@ -238,11 +238,11 @@ public final class RequestMemory {
                 : await(connection.responses(), bytes).thenApply(this::holdResponse);
     }
 
-    /** Counts a response that cannot be regenerated. Returns false only far above the limit. */
+    /** Counts a response that cannot be regenerated. Returns false only if the others are far above the limit. */
     public synchronized boolean takeResponse(long bytes) {
         Pool responses = memory.responses();
-        if ((response == null || response.bytes() < bytes)
-                && responses.used() > FlowLimits.OVERDRAFT_FACTOR * responses.limit()) {
+        long own = response == null ? 0 : response.bytes();
+        if (own < bytes && responses.used() - own > FlowLimits.OVERDRAFT_FACTOR * responses.limit()) {
             return false;
         } else if (response == null) {
             return holdResponse(connection.responses().take(bytes));

@@ -7,10 +7,10 @@ import io.trivet.statemachine.storage.KeyRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the memory of the records that a write has returned. It does not read their bytes, so an I/O thread may call it. */
+/** Estimates the length of the records that a write has returned. It does not read their bytes, so an I/O thread may call it. */
 final class ResultSize {
-    /** The objects of a record, without its key and value. */
-    private static final int RECORD_BYTES = 128;
+    /** Beside its key and value, a record counts at least this much toward the limit of a response. */
+    private static final int RECORD_BYTES = 50;
 
     private ResultSize() {}
 

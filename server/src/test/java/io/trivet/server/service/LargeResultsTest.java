@@ -24,6 +24,7 @@ import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Condition;
 import io.trivet.statemachine.command.Entry;
+import io.trivet.statemachine.command.IdempotencyKey;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Lifetime;
@@ -51,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -258,6 +260,18 @@ class LargeResultsTest {
         assertEquals(Map.of(), asked);
         assertEquals(1, counted.size());
         assertEquals(1_400_000, counted.getFirst(), 10_000.0);
+    }
+
+    @Test
+    void when_aLargeResultIsReplayed_then_itIsCountedAgain() {
+        Write write =
+                new Write(transaction(new Operation.Get(LARGE)), null, new IdempotencyKey(OTHER, new byte[1]), null);
+        Supplier<Outcome> send = () -> writes.write(write, TIMEOUT, FRESH.queueTimeout(), Runnable::run, responseMemory)
+                .join();
+
+        assertInstanceOf(Outcome.Transacted.class, send.get());
+        assertInstanceOf(Outcome.Replayed.class, send.get());
+        assertEquals(2, counted.size());
     }
 
     @Test
