@@ -76,6 +76,24 @@ class LauncherIT {
         assertEquals(List.of(), preparations(own));
     }
 
+    /** As where the user who runs it may not write to the build, or after a library of a package was replaced. */
+    @ParameterizedTest
+    @CsvSource({"get, trivet-tools.jsa", "server, trivet-server.jsa"})
+    void when_aJarIsNewerThanAnArchive_then_theArchiveIsNotUsed(String command, String archive, @TempDir Path folder)
+            throws IOException {
+        Checkout own = Checkout.withPlayers(folder);
+        own.player("java", PLAYED_VERSION + "printf '%s\\n' \"$@\"\n");
+        Path lib = folder.resolve("cli/target/lib");
+        Files.writeString(lib.resolve(archive), "classes");
+        String option = "-XX:AOTCache=" + lib.resolve(archive);
+
+        makeNewest(folder, "conf"); // the JARs and the archive have the same time, as in a package
+        assertTrue(own.run("bin/trivet", command).checked().output().contains(option));
+
+        makeNewest(folder, "cli/target/lib/trivet-raft.jar");
+        assertFalse(own.run("bin/trivet", command).checked().output().contains(option));
+    }
+
     @Test
     void when_helpIsAsked_then_anOlderBuildGivesIt(@TempDir Path folder) throws IOException {
         Checkout own = Checkout.withPlayers(folder);
