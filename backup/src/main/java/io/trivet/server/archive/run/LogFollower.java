@@ -212,7 +212,7 @@ final class LogFollower {
         if (old == null || !isOf(old.session().id(), head)) {
             Resumption found = Resumption.find(bucket, policy, member, head, null, 0);
             for (TimelineId passed : found.passed()) {
-                record(new ForkFinder(bucket, passed, member, previous(head), null).claim(false), found.timeline());
+                record(new ForkFinder(bucket, passed, member, previous(head), null).claim(false), found);
             }
             resume(found);
         } else if (isRolledBack || old.session().history().isForked()) {
@@ -239,7 +239,7 @@ final class LogFollower {
                 ? null
                 : new ForkFinder(bucket, left.id(), member, previous(head), intact).claim(isForked);
         Resumption found = Resumption.find(bucket, policy, member, head, left, claim == null ? 0 : claim.last());
-        record(claim, found.timeline());
+        record(claim, found);
         resume(found);
         if (claim == null) {
             LOG.warn(
@@ -248,11 +248,22 @@ final class LogFollower {
         }
     }
 
-    private void record(ForkFinder.@Nullable Claim claim, TimelineId successor) throws IOException {
+    /** Another archiver whose cluster has the same last entry may have recorded the same fork. */
+    private void record(ForkFinder.@Nullable Claim claim, Resumption successor) throws IOException {
         if (claim == null) {
             return;
         }
-        Fork fork = claim.to(successor);
+        Fork fork = claim.to(successor.timeline());
+        if (!successor.forks().contains(fork)) {
+            put(fork);
+        }
+        LOG.warn(
+                "the timeline {} has forked, and this cluster continues in {}; does a copy of its machines archive there, or were they rolled back?",
+                fork.timeline(),
+                fork.successor());
+    }
+
+    private void put(Fork fork) throws IOException {
         Path file = work.newFile();
         try {
             Files.writeString(file, "A cluster has left this timeline for " + fork.successor() + ".\n");
@@ -260,10 +271,6 @@ final class LogFollower {
         } finally {
             Files.deleteIfExists(file);
         }
-        LOG.warn(
-                "the timeline {} has forked, and this cluster continues in {}; does a copy of its machines archive there, or were they rolled back?",
-                fork.timeline(),
-                fork.successor());
     }
 
     private void resume(Resumption found) {

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end the end of the furthest object, for any recipients; null in a new timeline
  * @param passed if it begins a new timeline, those that it might have resumed
+ * @param forks those that are recorded in the cluster's incarnation
  */
 record Resumption(
-        TimelineId timeline, Stamp position, @Nullable Stamp end, List<TimelineId> passed) {
+        TimelineId timeline, Stamp position, @Nullable Stamp end, List<TimelineId> passed, List<Fork> forks) {
     /**
      * The range of the random offset for a timeline's number after a fork. A cluster and its copy leave a timeline at
      * the same time, and must not choose the same successor.
@@ -83,7 +84,8 @@ record Resumption(
                         timeline,
                         ownEnds.getOrDefault(found.getKey(), found.getValue()).stamp(),
                         end,
-                        List.of());
+                        List.of(),
+                        forks);
             }
         }
         int number = ends.isEmpty() ? minNumber : ends.lastKey() + 1;
@@ -94,7 +96,8 @@ record Resumption(
                 id(head, number),
                 last,
                 null,
-                ends.keySet().stream().map(other -> id(head, other)).toList());
+                ends.keySet().stream().map(other -> id(head, other)).toList(),
+                forks);
     }
 
     private static TimelineId id(LogPage head, int number) {
