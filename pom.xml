@@ -4,7 +4,7 @@
 
   <groupId>io.trivet</groupId>
   <artifactId>trivet</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>Trivet</name>
   <description>A strongly consistent, Raft-replicated key-value store that speaks plain HTTP.</description>

@@ -16,7 +16,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: trivet
-      image: trivet:0.10.0
+      image: trivet:0.11.0
       imagePullPolicy: IfNotPresent
       command: [sleep, infinity]
       resources:

@@ -198,7 +198,7 @@ spec:
             - --config=/etc/trivet/trivet.yaml
           envFrom:
             - secretRef: {name: "trivet-archive"}
-          image: "trivet:0.10.0"
+          image: "trivet:0.11.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -284,7 +284,7 @@ spec:
               cp /etc/trivet/trivet.yaml /tmp/started-with.yaml # for the startup probe
               exec trivet server --config /etc/trivet/trivet.yaml --set node_id=$NODE \
                 --set cluster.rejoin=true --set cluster.form=auto
-          image: "trivet:0.10.0"
+          image: "trivet:0.11.0"
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
@@ -418,7 +418,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: backup
-              image: "trivet:0.10.0"
+              image: "trivet:0.11.0"
               imagePullPolicy: IfNotPresent
               terminationMessagePolicy: FallbackToLogsOnError
               resources:

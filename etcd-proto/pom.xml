@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.trivet</groupId>
     <artifactId>trivet</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
   </parent>
   <artifactId>trivet-etcd-proto</artifactId>
   <name>Trivet etcd messages</name>

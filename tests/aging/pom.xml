@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.trivet</groupId>
     <artifactId>trivet</artifactId>
-    <version>0.10.0</version>
+    <version>0.11.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>trivet-aging</artifactId>
