@@ -60,7 +60,6 @@ class RestoredTokensTest {
         String identity = Files.readString(data.resolve("node.json"));
 
         restore().fails(2, "\"billing\"; access: read all keys", "user \"ann\\x1b\"", "--tokens keep", "--tokens drop");
-        restore("--tokens=keep", "--drop-tokens").fails(2, "does not go with");
         restore("--tokens=all").fails(2, "--tokens");
 
         assertEquals(before, Disk.list(Disk.parent(data)));
@@ -68,7 +67,7 @@ class RestoredTokensTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--tokens=keep, 200", "--tokens=drop, 401", "--drop-tokens, 401"})
+    @CsvSource({"--tokens=keep, 200", "--tokens=drop, 401"})
     void when_aChoiceIsGiven_then_itDecidesWhetherTheTokenWorks(String choice, int status) throws Exception {
         Run restored = restore(choice, "--set=" + WITH_ROOT).succeeds();
         node.start();

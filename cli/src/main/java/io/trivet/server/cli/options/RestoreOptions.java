@@ -13,10 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The options and the output of the commands that restore a data directory. */
 public final class RestoreOptions {
@@ -36,13 +33,6 @@ public final class RestoreOptions {
                     "keeps or omits the backup's tokens and users, which may have been revoked since; required if it has any, and must be the same on all members")
     private @Nullable TokenChoice tokens;
 
-    @Option(names = "--drop-tokens", description = "the same as --tokens drop")
-    private boolean dropTokens;
-
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandSpec command;
-
     /** Loads a node's configuration, and requires the disk of its data directory. */
     public NodeConfig node(Path config) throws ConfigException {
         NodeConfig node = ConfigLoader.load(config, overrides);
@@ -52,10 +42,7 @@ public final class RestoreOptions {
 
     /** @param isEmpty whether the data directory is known to have no data, so that it needs no {@code --move-aside} */
     public Restore restore(NodeConfig node, @Nullable Long bump, boolean isEmpty) {
-        if (dropTokens && tokens == TokenChoice.KEEP) {
-            throw new ParameterException(command.commandLine(), "--drop-tokens does not go with --tokens keep");
-        }
-        return new Restore(node, bump, moveAside || isEmpty, dropTokens ? TokenChoice.DROP : tokens, Version.current());
+        return new Restore(node, bump, moveAside || isEmpty, tokens, Version.current());
     }
 
     public static void report(NodeConfig nodeConfig, Restore.Result result, PrintWriter out, PrintWriter err) {
