@@ -1,6 +1,7 @@
 package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Streams;
 import io.trivet.server.RawHttp.Answer;
@@ -116,7 +117,7 @@ record Fixture(String release, Path directory) {
         return RawHttp.ask(port, method, target, body, words.toArray(String[]::new));
     }
 
-    /** A request and its response. An empty {@code responseHeader} or {@code responseBody} accepts any. */
+    /** A request and its response. An empty {@code responseHeader} or {@code responseBody} accepts any, and a part of a body follows a tilde. */
     private record Expected(
             int status,
             String method,
@@ -143,7 +144,9 @@ record Fixture(String release, Path directory) {
                 String[] header = responseHeader.split(": ", 2);
                 assertEquals(header[1], response.header(header[0]), request);
             }
-            if (!responseBody.isEmpty()) {
+            if (responseBody.startsWith("~")) {
+                assertTrue(response.text().contains(responseBody.substring(1)), () -> request + ": " + response.text());
+            } else if (!responseBody.isEmpty()) {
                 assertEquals(responseBody, response.text(), request);
             }
         }

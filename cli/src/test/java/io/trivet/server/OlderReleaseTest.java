@@ -85,33 +85,6 @@ class OlderReleaseTest {
         }
     }
 
-    @Test
-    @Tag("gate")
-    void when_theLevelIsHeld_then_aLargeDeletionIsRefusedWhole() throws Exception {
-        try (TestNode node = held()) {
-            for (int i = 0; i < 65; i++) {
-                assertEquals(201, node.status("PUT", "/v1/kv/~" + i, "x".repeat(1 << 20)));
-            }
-
-            String refusal = node.send("POST", "/v3/kv/deleterange", "{\"key\":\"fg==\",\"range_end\":\"fw==\"}")
-                    .body();
-
-            assertTrue(refusal.matches("(?s).*upgrade and start all members.*; or delete a part at a time.*"), refusal);
-            assertEquals(200, node.status("HEAD", "/v1/kv/~0", ""));
-        }
-    }
-
-    /** A node of the last release refuses an id with an incarnation, and a browser would give up then. */
-    @Test
-    void when_theLevelIsHeld_then_eventIdsAreOnlyRevisions() throws Exception {
-        try (TestNode node = held()) {
-            assertEquals(201, node.status("PUT", "/v1/kv/later", "x"));
-            String events =
-                    node.send("GET", "/v1/watch?key=later&from=189&limit=1", "").body();
-            assertTrue(events.contains("id: 189\n") && !events.contains("@"), events);
-        }
-    }
-
     private TestNode held() throws Exception {
         List<String> settings = new ArrayList<>(List.of(identity("stopped", "first-release")));
         settings.add("raft.hold_level=true");

@@ -150,14 +150,4 @@ class QuotaCommandTest {
         as("ml", "quota set ml/ --keys 11").fails(9, "lacks admin", "--token-file");
         as("ml", "quota remove ml/").fails(9, "lacks admin", "--token-file");
     }
-
-    @ParameterizedTest
-    @CsvSource({"404, no_such_route", "501, upgrade_all_members"})
-    void when_aMemberIsTooOld_then_theMessageNamesTheUpgrade(int status, String code) {
-        try (PlayedNodes played = new PlayedNodes()) {
-            String endpoint = played.start(request -> new PlayedNodes.Answer(status, "{\"code\":\"" + code + "\"}"));
-            Run.trivet("quota", "set", "ml/", "--keys=1", "--endpoint", endpoint)
-                    .fails(9, "0.10.0", "upgrade.md");
-        }
-    }
 }

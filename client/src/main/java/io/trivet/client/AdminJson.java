@@ -52,7 +52,7 @@ final class AdminJson {
                 json.path("takeover").isObject() ? takeover(json.path("takeover")) : null,
                 all(json.path("alerts"), AdminJson::alert),
                 json.path("archive").isObject() ? archive(json.path("archive")) : null,
-                json.has("auth") ? authStatus(json.path("auth")) : null); // Remove at floor 11: the null.
+                authStatus(json.path("auth")));
     }
 
     private static AuthStatus authStatus(JsonNode json) {

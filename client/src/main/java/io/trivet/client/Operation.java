@@ -145,19 +145,10 @@ public final class Operation<T> {
     public static Operation<List<KeyValue>> list(Range range, Consumer<ListOptions> options) {
         ListOptions chosen = new ListOptions();
         options.accept(chosen);
-        boolean wantsAll = chosen.limit() == 0;
-        Operation<List<KeyValue>> list = new Operation<>("list", result -> listed(result, wantsAll));
+        Operation<List<KeyValue>> list = new Operation<>("list", result -> Json.records(result.path("items")));
         range.forEach((name, bound) -> Json.put(list.json, name, bound));
         chosen.addTo(list.json);
         return list;
-    }
-
-    private static List<KeyValue> listed(JsonNode result, boolean wantsAll) {
-        if (wantsAll && result.path("more").asBoolean()) { // Remove at floor 11.
-            throw new IllegalStateException("the transaction was applied, but a node before 0.10.0 has listed only "
-                    + result.path("items").size() + " of the records; upgrade it, or give the list a limit");
-        }
-        return Json.records(result.path("items"));
     }
 
     ObjectNode json() {

@@ -570,7 +570,7 @@ public final class TrivetClient implements AutoCloseable {
 
     /**
      * Makes every member require tokens, even one whose configuration has no root token. The cluster does that by itself once all members
-     * run with one. Needs the root token, and 0.10.0 or later on all members.
+     * run with one. Needs the root token.
      */
     public void requireTokens() {
         write(calls.requireTokens());

@@ -207,8 +207,7 @@ public final class Watch implements AutoCloseable {
 
     /**
      * Returns the cluster incarnation that the events' revisions belong to. A program that stores a revision to resume at stores this too,
-     * for {@link WatchOptions#from(long, String)}. It changes only with a {@link WatchEvent.Kind#SYNCED} event, and is empty while the
-     * nodes are older than 0.10.0.
+     * for {@link WatchOptions#from(long, String)}. It changes only with a {@link WatchEvent.Kind#SYNCED} event.
      */
     public String incarnation() {
         return parser.incarnation();

@@ -227,7 +227,6 @@ class MembershipTest extends ChangingCluster {
                 1,
                 "",
                 false,
-                false,
                 false);
         try (TestMembers network = new TestMembers()) {
             network.serve(

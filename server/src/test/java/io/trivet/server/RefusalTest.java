@@ -223,7 +223,7 @@ class RefusalTest {
                         7,
                         "n1 was removed",
                         () -> admit(EMPTIED, running(without("new"), Level.NEWEST, true))),
-                new Row(Reason.OLD_MEMBER, 4, "before 0.9.0, as on n2", this::startBesideOldMember),
+                new Row(Reason.OLD_MEMBER, 4, "before 0.10.0, as on n2", this::startBesideOldMember),
                 new Row(Reason.LOST_WRITES, 6, "n2 knows that it had reached term 3 and index 9", () -> {
                     throw new AcknowledgedPosition(3, 9, 0).lostBy(new Position(3, 8), "n2");
                 }));
@@ -391,7 +391,6 @@ class RefusalTest {
                 isConfirmed,
                 1,
                 "",
-                false,
                 false,
                 false);
     }

@@ -2,7 +2,6 @@ package io.trivet.server.cli;
 
 import io.trivet.client.admin.AuthStatus;
 import io.trivet.server.config.Installation;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenRequirement;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +11,13 @@ final class AuthText {
     private AuthText() {}
 
     /** Returns no lines for a cluster that is open everywhere. */
-    static List<String> of(AuthStatus auth, int level) {
+    static List<String> of(AuthStatus auth) {
         boolean isStored = auth.requirement().equals(TokenRequirement.STORED.word());
         if (!isStored && auth.withRootToken().isEmpty()) {
             return auth.usersEnabled() ? List.of("tokens: required by etcdctl auth enable") : List.of();
         }
         List<String> lines = new ArrayList<>();
-        lines.add("tokens: " + (isStored ? "required; the cluster has stored that" : notStored(auth, level)));
+        lines.add("tokens: " + (isStored ? "required; the cluster has stored that" : notStored(auth)));
         for (String member : auth.withoutRootToken()) {
             lines.add(member + " has no root token"
                     + (isStored || auth.usersEnabled() ? ", but requires tokens" : ", and lets every client in"));
@@ -26,7 +25,7 @@ final class AuthText {
         return lines;
     }
 
-    private static String notStored(AuthStatus auth, int level) {
+    private static String notStored(AuthStatus auth) {
         String required = auth.usersEnabled()
                 ? "required by etcdctl auth enable, and by members with a root token; "
                 : "required only by members with a root token; ";
@@ -34,8 +33,6 @@ final class AuthText {
             return required + "the stored requirement was cleared, and " + Installation.command("auth require")
                     + " stores it again";
         }
-        return required + "the cluster stores that once "
-                + (level < Level.TOKEN_REQUIREMENT ? "it has level " + Level.TOKEN_REQUIREMENT + ", and " : "")
-                + "all members run with one";
+        return required + "the cluster stores that once all members run with one";
     }
 }

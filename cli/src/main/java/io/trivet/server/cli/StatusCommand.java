@@ -43,9 +43,7 @@ final class StatusCommand extends ClusterCommand {
             throw new ClusterException("the cluster has no leader; it needs a quorum of its members, or "
                     + Installation.command("takeover") + " if that is lost for good");
         }
-        if (status.auth() != null) { // Remove at floor 11: the condition
-            AuthText.of(status.auth(), status.level()).forEach(this::print);
-        }
+        AuthText.of(status.auth()).forEach(this::print);
         try (TrivetClient client = endpoints.connectTo(status.node())) {
             print(client.load());
         } catch (TrivetException e) {

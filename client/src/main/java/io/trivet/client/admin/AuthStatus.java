@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Which members require tokens. A member that is unreachable, or older than 0.10.0, is in neither list.
+ * Which members require tokens. A member that is unreachable is in neither list.
  *
  * @param requirement {@code stored} if the cluster requires tokens whatever a member's configuration says; otherwise {@code none} or
  *     {@code cleared}

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param takeover the takeover that created this cluster; null if there was none
  * @param alerts the current problems, the most severe first
  * @param archive the archive's status; null if no member knows of an archive
- * @param auth which members require tokens; null from a node before 0.10.0
+ * @param auth which members require tokens
  */
 public record ClusterStatus(
         URI node,
@@ -36,7 +36,7 @@ public record ClusterStatus(
         @Nullable Takeover takeover,
         List<Alert> alerts,
         @Nullable Archive archive,
-        @Nullable AuthStatus auth) {
+        AuthStatus auth) {
     /** Creates the record, with copies of the collections. */
     public ClusterStatus {
         Objects.requireNonNull(node, "node");

@@ -99,9 +99,9 @@ public record CallResult(
         return new CallResult(node, status, headers, body, stream, renamed, cause, isUnsure, silent);
     }
 
-    /** The cluster incarnation that has responded; empty from a node before 0.10.0. */
+    /** The cluster incarnation that has responded; empty if the response is not a node's. */
     public String incarnation() {
-        return headers.firstValue(Call.INCARNATION).orElse(""); // Remove at floor 11: the case of a node without it.
+        return headers.firstValue(Call.INCARNATION).orElse("");
     }
 
     /** Parses a numeric header; 0 if it is missing or not a number. */

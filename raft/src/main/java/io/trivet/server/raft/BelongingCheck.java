@@ -11,7 +11,6 @@ import io.trivet.server.raft.belonging.BelongingReport.Peer;
 import io.trivet.server.raft.belonging.BelongingRules;
 import io.trivet.server.raft.belonging.BelongingVerdict;
 import io.trivet.server.raft.membership.Members;
-import io.trivet.server.raft.node.RaftNode;
 import io.trivet.server.raft.peer.RepeatFilter;
 import io.trivet.server.raft.status.RaftContext;
 import io.trivet.server.raft.storage.FatalErrorHandler;
@@ -102,26 +101,12 @@ final class BelongingCheck implements AutoCloseable {
 
     /** @param known the members as this node's log has them */
     private BelongingPoll poll(Membership known) {
-        BelongingRules rules = new BelongingRules(
-                members.incarnation(),
-                members.instance(),
-                context.node().self(),
-                known.removed(),
-                isConfiguredSinceRemoval());
+        BelongingRules rules = new BelongingRules(members.incarnation(), members.instance(), known.removed());
         List<Peer> peers = known.members().stream()
                 .filter(member -> !member.id().equals(context.self()))
                 .map(member -> Peer.of(member, known))
                 .toList();
         return new BelongingPoll(context.scheduler(), context.transport(), rules, peers);
-    }
-
-    private boolean isConfiguredSinceRemoval() { // Remove at floor 11, with RaftNode.isConfiguredAt
-        Membership applied = members.current();
-        RaftNode node = context.node();
-        return applied.removed().contains(members.instance())
-                && node.lastIndex() >= applied.index() // the store takes a snapshot before the log does
-                && (node.isConfiguredAt(applied.index())
-                        || node.isConfiguredAt(Math.max(applied.index(), node.appliedIndex())));
     }
 
     private void act(BelongingRules rules, List<BelongingReport> reports) {

@@ -23,7 +23,6 @@ import io.trivet.server.raft.rejoin.Rejoins;
 import io.trivet.server.raft.repair.Donor;
 import io.trivet.server.raft.status.RaftContext;
 import io.trivet.server.raft.takeover.Takeovers;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Membership;
 import io.trivet.statemachine.command.ProposalCodec;
 import io.trivet.statemachine.command.StoreException;
@@ -84,16 +83,13 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
          * quorum until the deadline, as the sender is to learn that there is none.
          */
         CompletableFuture<Introduction> introduction(Deadline deadline) {
-            // Read before the barrier, which then covers all that leaders of earlier releases have appended.
-            boolean excludesLateVotes = context.leadership().isEstablished()
-                    || context.status().get().clusterLevel() >= Level.NO_LATE_VOTES;
             return context.leadership().term() == 0
-                    ? CompletableFuture.completedFuture(introduction(false, false))
+                    ? CompletableFuture.completedFuture(introduction(false))
                     : reads.readBarrier(deadline.withTimeToRespond(), Runnable::run)
-                            .handle((confirmed, failure) -> introduction(failure == null, excludesLateVotes));
+                            .handle((confirmed, failure) -> introduction(failure == null));
         }
 
-        private Introduction introduction(boolean hasQuorum, boolean excludesLateVotes) {
+        private Introduction introduction(boolean hasQuorum) {
             Membership membership = context.members().current();
             return new Introduction(
                     identity,
@@ -102,7 +98,6 @@ public final class PeerService implements Function<PeerRequest, CompletableFutur
                     hasQuorum && holdsAllVotes(membership),
                     context.members().appliedTerm(),
                     Objects.requireNonNullElse(admin.leader(), ""),
-                    excludesLateVotes,
                     requiresTokens.getAsBoolean(),
                     false);
         }

@@ -146,12 +146,8 @@ public final class SelfRepair {
      */
     private BelongingVerdict askMembers(PeerTransport transport) throws IOException {
         NodeIdentity self = directory.identity();
-        BelongingRules belonging = new BelongingRules(
-                Objects.requireNonNull(self.incarnation()),
-                self.instance(),
-                config.self().raft(),
-                List.copyOf(removed),
-                false);
+        BelongingRules belonging =
+                new BelongingRules(Objects.requireNonNull(self.incarnation()), self.instance(), List.copyOf(removed));
         List<Peer> peers = known.all().stream()
                 .map(address -> new Peer(address, known.ofLastRun().contains(address)))
                 .toList();

@@ -80,11 +80,6 @@ public final class ClusterService {
         return config.clusterId();
     }
 
-    /** Whether the cluster has reached a level. The level never drops. */
-    public boolean hasLevel(int level) {
-        return store.level() >= level;
-    }
-
     /** See {@link ClusterAdmin#trySettle}. */
     public boolean trySettle() {
         return cluster.trySettle();

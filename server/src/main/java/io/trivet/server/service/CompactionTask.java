@@ -10,7 +10,6 @@ import io.trivet.server.raft.ReplicatedLog;
 import io.trivet.server.raft.SpaceLeft;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import java.time.Duration;
 import java.util.List;
@@ -91,7 +90,7 @@ public final class CompactionTask implements AutoCloseable {
 
     private void noteRevision() {
         Deadline next = nextNote;
-        if (!log.isLeader() || policy.minAge().compareTo(NOTE_INTERVAL) <= 0 || store.level() < Level.STAMPS) {
+        if (!log.isLeader() || policy.minAge().compareTo(NOTE_INTERVAL) <= 0) {
             nextNote = null;
         } else if (next == null || next.hasPassed()) {
             nextNote = Deadline.after(TIMEOUT, scheduler); // if it fails

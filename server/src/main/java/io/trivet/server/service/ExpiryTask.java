@@ -11,7 +11,6 @@ import io.trivet.statemachine.accounts.Token;
 import io.trivet.statemachine.accounts.WallDeadline;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Command.StoreWallDeadlines.TokenDeadline;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.expiry.ExpiryRows.Due;
 import io.trivet.statemachine.outcome.Outcome;
@@ -121,9 +120,7 @@ public final class ExpiryTask implements AutoCloseable {
                 estimates.add(new TokenDeadline(token.id(), deadline.millis()));
             }
         }
-        return estimates.isEmpty() || store.level() < Level.WALL_DEADLINES
-                ? null
-                : new Command.StoreWallDeadlines(estimates);
+        return estimates.isEmpty() ? null : new Command.StoreWallDeadlines(estimates);
     }
 
     /**

@@ -3,7 +3,6 @@ package io.trivet.server.service;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.statemachine.StoreView;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.RevisionTimes;
 import java.time.Instant;
 
@@ -29,10 +28,7 @@ final class PastRevisions {
     private static long at(Instant time, StoreView view) {
         RevisionTimes.Moment oldest = view.oldestMoment();
         if (oldest == null) {
-            throw FailureException.unavailable(
-                    Failure.Cause.UPGRADE_ALL_MEMBERS,
-                    "revisions have times from level " + Level.STAMPS
-                            + " on; upgrade all members, or read by revision");
+            throw FailureException.noLeader("the leader has not raised the cluster's level yet");
         }
         return view.revisionAt(time.toEpochMilli())
                 .orElseThrow(() -> new FailureException(new Failure.Compacted(

@@ -128,9 +128,4 @@ public final class WriteService {
                 "the prefix '" + new String(quota.prefix(), StandardCharsets.UTF_8) + "' would exceed its quota of "
                         + String.join(" and ", limits) + "; delete records there, or ask an admin to raise it"));
     }
-
-    /** The cluster's level, as far as this node knows. */
-    public int level() {
-        return access.store.level();
-    }
 }

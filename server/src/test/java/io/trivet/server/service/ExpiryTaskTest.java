@@ -98,7 +98,6 @@ class ExpiryTaskTest {
         apply(created, new Command.CreateToken("forever", "", new byte[1], List.of(), 0, ""));
         restart();
         apply(created + DAY, new Command.Expire(List.of(), List.of()));
-        expireAt(1_000);
         assertEquals(new WallDeadline(created + 20_000, false), token("t").wallDeadline());
 
         apply(created + DAY, new Command.RaiseLevel(Level.WALL_DEADLINES));

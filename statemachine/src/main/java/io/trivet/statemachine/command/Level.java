@@ -134,10 +134,10 @@ public final class Level {
     public static final int ROOM = 11;
 
     /** The level of the release before. No member supports less. */
-    public static final int FLOOR = 10;
+    public static final int FLOOR = 11;
 
     /** The release that has brought the {@link #FLOOR}. */
-    public static final String FLOOR_RELEASE = "0.9.0";
+    public static final String FLOOR_RELEASE = "0.10.0";
 
     /** The highest level that this build supports. */
     public static final int NEWEST = LASTING_KEYS;

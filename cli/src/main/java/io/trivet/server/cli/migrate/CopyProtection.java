@@ -38,9 +38,7 @@ record CopyProtection(SourceOptions source, Endpoints endpoints, Peer etcd, Peer
     private String whyOpen() {
         ClusterStatus status = client.status();
         AuthStatus auth = status.auth();
-        if (auth == null) { // Remove at floor 11: this branch
-            return "a node before 0.10.0 does not say whether all members require tokens";
-        } else if (auth.usersEnabled() || auth.requirement().equals(TokenRequirement.STORED.word())) {
+        if (auth.usersEnabled() || auth.requirement().equals(TokenRequirement.STORED.word())) {
             return "";
         } else if (!auth.withoutRootToken().isEmpty()) {
             return "the cluster lets every client in at " + String.join(", ", auth.withoutRootToken());

@@ -35,8 +35,6 @@ abstract class AdminCommand extends RecordCommand {
         return switch (code) {
             case "forbidden" -> "Name the file of the root token, or of a token with admin, in --token-file.";
             case "tokens_off" -> "Tokens are off. To turn them on, see " + Installation.file("docs/tokens.md");
-            case "no_such_route", "upgrade_all_members" ->
-                "All members must run 0.10.0 or later; see " + Installation.file("docs/upgrade.md");
             default -> "";
         };
     }

@@ -1,8 +1,6 @@
 package io.trivet.server.raft.belonging;
 
-import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.Incarnation;
-import io.trivet.server.raft.membership.Members;
 import io.trivet.server.raft.peer.Introduction;
 import io.trivet.statemachine.command.Member;
 import java.util.Collection;
@@ -16,15 +14,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own the cluster incarnation of this node
  * @param instance identifies its data directory
- * @param address its Raft address
  * @param removed the instances that it knows as removed
- * @param isConfiguredSinceRemoval whether it has applied its own removal, and Raft's configuration had it then or later, as a voter or an
- *     observer. Must be read before the members are asked
  */
-public record BelongingRules(
-        Incarnation own, String instance, Address address, List<String> removed, boolean isConfiguredSinceRemoval) {
+public record BelongingRules(Incarnation own, String instance, List<String> removed) {
 
-    /** A takeover comes first: a node that it has left out may have the only copy of some writes, and must say so. */
+    /**
+     * A takeover comes first: a node that it has left out may have the only copy of some writes, and must say so.
+     *
+     * <p>A confirmed removal shows that the committed configuration lacks this node. No later one has it either, because a leader ends a
+     * catch-up before it appends the removal ({@code VoterReconciler}).
+     */
     public BelongingVerdict decide(Collection<BelongingReport> reports) {
         Incarnation successor = successor(reports);
         if (successor != null) {
@@ -32,31 +31,11 @@ public record BelongingRules(
         }
         for (BelongingReport report : reports) {
             Introduction introduction = report.introduction();
-            if (introduction != null && provesRemoval(introduction)) {
+            if (introduction != null && introduction.confirmsRemoval(own, instance)) {
                 return new BelongingVerdict.Removed(introduction.membership());
             }
         }
         return new BelongingVerdict.Stays();
-    }
-
-    /*
-     * A confirmed removal shows that the committed configuration lacks this node. No later one may have it either, and Raft gives a vote to
-     * any node that catches up, whatever the members are by then. Each of these excludes that:
-     *
-     * - The leader ends a catch-up before it appends the removal (VoterReconciler). Leaders before 0.10.0 do not.
-     * - The node had a place in the configuration since its removal. It was not catching up then, and no leader begins that for a removed
-     *   instance.
-     * - Its address belongs to another data directory. No member connects to this one any more (IdentityCheck), so it cannot help a quorum.
-     *
-     * Remove at floor 11: all but confirmsRemoval, with the components address and isConfiguredSinceRemoval.
-     */
-    private boolean provesRemoval(Introduction other) {
-        return other.confirmsRemoval(own, instance)
-                && (other.excludesLateVotes()
-                        || isConfiguredSinceRemoval
-                        || other.membership().members().stream()
-                                .map(Members::raft)
-                                .anyMatch(address::equals));
     }
 
     /**

@@ -56,7 +56,6 @@ public final class ClusterJoin {
                 false,
                 0,
                 "",
-                false,
                 identity.incarnation() == null && config.auth().isOn(), // a member's store may require them too
                 order == Holder.THIS_NODE);
     }

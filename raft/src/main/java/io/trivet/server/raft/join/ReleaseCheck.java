@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * Keeps this node out of a cluster in which a member runs a release before {@link Level#FLOOR_RELEASE}. Once the cluster has reached the
- * floor, such a member can do no harm, so it stops no other. One of 0.8.0 exits by itself. One that sends no greeting, such as 0.6.0, is
+ * floor, such a member can do no harm, so it stops no other. One from 0.8.0 on exits by itself. One that sends no greeting, such as 0.6.0, is
  * only cut off. Stateless; nothing blocks.
  *
  * @param self the id of this node

@@ -163,16 +163,6 @@ public final class JRaftNode implements RaftNode, AutoCloseable {
         return voters(Internals.log(node).getConfiguration(index));
     }
 
-    @Override
-    public boolean isConfiguredAt(long index) {
-        try {
-            ConfigurationEntry configuration = Internals.log(node).getConfiguration(index);
-            return configuration.contains(node.getServerId()) || configuration.containsLearner(node.getServerId());
-        } catch (IllegalArgumentException e) { // the index is before the snapshot
-            return false;
-        }
-    }
-
     private static Voters voters(ConfigurationEntry voters) {
         return new Voters(
                 PeerIds.addresses(voters.getConf().listPeers()),

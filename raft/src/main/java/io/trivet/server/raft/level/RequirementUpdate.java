@@ -8,7 +8,6 @@ import io.trivet.server.raft.peer.ClusterStatus;
 import io.trivet.server.raft.peer.RootToken;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenRequirement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,10 +24,7 @@ record RequirementUpdate(Scheduler scheduler, Store store, Leadership leadership
         TokenRequirement next = found.allHaveRootTokens() ? TokenRequirement.STORED : TokenRequirement.NONE;
         boolean isProved = next == TokenRequirement.STORED
                 || !found.membersWith(RootToken.ABSENT).isEmpty();
-        if (!isProved
-                || !store.accounts().requirement().leadsTo(next)
-                || store.level() < Level.TOKEN_REQUIREMENT
-                || !leadership.isEstablished()) {
+        if (!isProved || !store.accounts().requirement().leadsTo(next) || !leadership.isEstablished()) {
             return CompletableFuture.completedFuture(null);
         }
         return proposer.proposeHere(new Command.RequireTokens(next, true), Deadline.after(TIMEOUT, scheduler))

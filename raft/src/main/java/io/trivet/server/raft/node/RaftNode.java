@@ -63,12 +63,6 @@ public interface RaftNode extends Reconfigurable {
     Voters votersAt(long index);
 
     /**
-     * Whether this node is a voter or an observer as of a committed entry. If a snapshot has replaced that entry, the result is false, or
-     * that of the snapshot.
-     */
-    boolean isConfiguredAt(long index);
-
-    /**
      * @param listener receives the applied index on the apply thread after each batch of entries, but not after a
      *     snapshot
      */

@@ -13,11 +13,8 @@ import io.trivet.statemachine.command.Membership;
  * @param confirmed whether a quorum has confirmed the membership, and only its members vote; otherwise it may be outdated
  * @param term the term of the last entry that it has applied, read after the membership
  * @param leader the id of the member that it follows, or its own; empty for none
- * @param excludesLateVotes whether no leader can still give a vote to an instance that the membership lists as removed; false from a node
- *     before 0.10.0
- * @param requiresTokens whether it requires tokens by its own configuration only, which other nodes do not follow; false from a node
- *     before 0.10.0
- * @param hasFormingOrder whether {@code trivet init} has just ordered it to form a cluster; false from a node before 0.10.0
+ * @param requiresTokens whether it requires tokens by its own configuration only, which other nodes do not follow
+ * @param hasFormingOrder whether {@code trivet init} has just ordered it to form a cluster
  */
 public record Introduction(
         NodeIdentity identity,
@@ -26,7 +23,6 @@ public record Introduction(
         boolean confirmed,
         long term,
         String leader,
-        boolean excludesLateVotes, // Remove at floor 11, but keep sending true: 0.10.0 reads it
         boolean requiresTokens,
         boolean hasFormingOrder) {
 

@@ -98,7 +98,7 @@ public record MemberStatus(
                 Room.UNKNOWN);
     }
 
-    /** The {@link #freeBytes} of a member that does not respond, or of a build before 0.10.0 (Remove at floor 11: that case). */
+    /** The {@link #freeBytes} of a member that does not respond. */
     public static final long UNKNOWN_SPACE = Long.MAX_VALUE;
 
     /**

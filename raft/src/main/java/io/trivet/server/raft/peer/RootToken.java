@@ -4,7 +4,7 @@ package io.trivet.server.raft.peer;
 public enum RootToken {
     PRESENT,
     ABSENT,
-    /** The member does not respond, is repairing itself, or runs a build before 0.10.0 (Remove at floor 11: that case). */
+    /** The member does not respond, or is repairing itself. */
     UNKNOWN;
 
     public static RootToken of(boolean isPresent) {

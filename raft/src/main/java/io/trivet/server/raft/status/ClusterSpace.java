@@ -34,12 +34,7 @@ public final class ClusterSpace {
         static final Demand NONE = new Demand("", 0);
 
         static Demand of(MemberView view) {
-            MemberStatus status = view.status();
-            boolean isOlderBuildShort = // Remove at floor 11
-                    status.room().equals(Room.UNKNOWN) && !status.shortage().isEmpty();
-            return new Demand(
-                    view.member().id(),
-                    isOlderBuildShort ? Room.ALL_HISTORY : status.room().compactionGoal());
+            return new Demand(view.member().id(), view.status().room().compactionGoal());
         }
     }
 

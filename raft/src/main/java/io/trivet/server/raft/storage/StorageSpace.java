@@ -10,7 +10,6 @@ import io.trivet.server.raft.peer.LoadingProgress;
 import io.trivet.server.raft.peer.Room;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.CorruptException;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.storage.GarbageCollector.Urgency;
 import io.trivet.statemachine.storage.StoreFigures;
 import io.trivet.statemachine.storage.Surplus;
@@ -249,7 +248,7 @@ public final class StorageSpace implements AutoCloseable {
         long unflushed = unflushedBytes(figures);
         room = room(bounds, taken + unflushed, free - unflushed, space, isFull ? Room.ALL_HISTORY : outlook.goal());
         boolean hasStalled = progress.hasStalled(room.largeBytes(), scheduler.nanoTime());
-        boolean refuses = wasShort || isFull || hasStalled || store.level() < Level.ROOM;
+        boolean refuses = wasShort || isFull || hasStalled;
         String found = refuses && !exceeded.isEmpty() ? exceeded : inodeShortage(files, wasShort);
 
         boolean isUsedUp = !found.isEmpty() || room.isUsedUp();

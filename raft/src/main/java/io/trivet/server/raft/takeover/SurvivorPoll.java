@@ -75,7 +75,7 @@ final class SurvivorPoll {
             Membership known,
             @Nullable TokenVersion token) {
         SurvivorPoll survey = new SurvivorPoll(scheduler, calls, own, token);
-        BelongingRules rules = new BelongingRules(own, instance, calls.self(), known.removed(), false);
+        BelongingRules rules = new BelongingRules(own, instance, known.removed());
         List<BelongingReport> all = new ArrayList<>();
         List<Member> next = survey.notAsked(known.members());
         Incarnation successor = null;

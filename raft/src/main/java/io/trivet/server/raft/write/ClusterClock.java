@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.trivet.server.raft.leader.Leadership;
 import io.trivet.statemachine.command.Command;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
@@ -89,16 +88,14 @@ public final class ClusterClock {
     /**
      * Builds the entry for writes that this node appends as the leader. It has the cluster time if a write needs it, or
      * has an idempotency key, which is kept for a day of cluster time. Such an entry also reports {@linkplain StallDetector stalls}.
-     *
-     * @param level the cluster's level
      */
-    public Proposal stamp(List<Write> writes, long wallMillis, int level) {
+    public Proposal stamp(List<Write> writes, long wallMillis) {
         boolean needsTime = false;
         for (Write write : writes) {
             needsTime |= needsTime(write);
         }
         long now = needsTime ? millis() : 0;
-        long stalledSince = needsTime && level >= Level.STALL_GRACE ? stalls.appending(now) : 0;
+        long stalledSince = needsTime ? stalls.appending(now) : 0;
         return new Proposal(Math.max(0, wallMillis), now, stalledSince, writes);
     }
 

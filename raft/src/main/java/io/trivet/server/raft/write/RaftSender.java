@@ -95,8 +95,7 @@ public final class RaftSender implements WriteSender {
     }
 
     private CompletableFuture<List<Outcome>> appendEntry(List<Write> writes) {
-        int level = store.level();
-        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis(), level), level);
+        byte[] entry = ProposalCodec.encode(clock.stamp(writes, System.currentTimeMillis()), store.level());
         metrics.appending(writes.size());
         return node.append(entry);
     }

@@ -4,7 +4,6 @@ import io.trivet.server.raft.status.ClusterSpace;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.IdempotencyKey;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.MigrationStep;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Write;
@@ -121,7 +120,7 @@ final class SpaceGate {
             return true;
         }
         int bytes = write.expectedBytes();
-        return space.tryTake(bytes, PendingWrite.isSmall(bytes)) || store.level() < Level.ROOM;
+        return space.tryTake(bytes, PendingWrite.isSmall(bytes));
     }
 
     /** Whether a write was kept out of the log although there is no shortage, and is to be sent again. */

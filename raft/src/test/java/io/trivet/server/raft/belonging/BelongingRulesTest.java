@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.directory.Fence;
 import io.trivet.server.directory.Incarnation;
 import io.trivet.server.directory.NodeIdentity;
@@ -22,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** This node is a1. Its cluster may have removed it, or the observer b may have taken over without it. */
 class BelongingRulesTest {
@@ -59,8 +58,8 @@ class BelongingRulesTest {
         return PresenceReport.decode(new PresenceReport(identity, false, List.of(removed)).encode());
     }
 
-    private static BelongingRules rules(boolean isConfiguredSinceRemoval, String... removed) {
-        return new BelongingRules(OWN, "of a1", Address.parse("a1:1"), List.of(removed), isConfiguredSinceRemoval);
+    private static BelongingRules rules(String... removed) {
+        return new BelongingRules(OWN, "of a1", List.of(removed));
     }
 
     private static Incarnation successor(Map<Member, PresenceReport> responses, String... removed) {
@@ -68,66 +67,45 @@ class BelongingRulesTest {
         List<BelongingReport> reports = responses.entrySet().stream()
                 .map(response -> new BelongingReport(Peer.of(response.getKey(), known), response.getValue(), null))
                 .toList();
-        return rules(false, removed).decide(reports) instanceof BelongingVerdict.TakenOver takenOver
+        return rules(removed).decide(reports) instanceof BelongingVerdict.TakenOver takenOver
                 ? takenOver.successor()
                 : null;
     }
 
     /** The report of a2. */
-    private static BelongingReport report(
-            Incarnation of, Membership members, boolean isConfirmed, boolean excludesLateVotes) throws IOException {
+    private static BelongingReport report(Incarnation of, Membership members, boolean isConfirmed) throws IOException {
         PresenceReport presence = presence("of a2", of, members.removed().toArray(String[]::new));
         return new BelongingReport(
                 Peer.of(A2, members),
                 presence,
-                new Introduction(
-                        presence.identity(),
-                        members,
-                        Level.NEWEST,
-                        isConfirmed,
-                        1,
-                        "a2",
-                        excludesLateVotes,
-                        false,
-                        false));
+                new Introduction(presence.identity(), members, Level.NEWEST, isConfirmed, 1, "a2", false, false));
     }
 
     @ParameterizedTest
-    @CsvSource(textBlock = """
-            # confirmed, excludes late votes, configured since, address is taken, leaves
-            true,  true,  false, false, true
-            true,  false, true,  false, true
-            true,  false, false, true,  true
-            # A leader of 0.9.0 may be letting it catch up.
-            true,  false, false, false, false
-            false, true,  true,  true,  false
-            """)
-    void when_aMemberListsTheRemoval_then_theNodeLeavesOnlyIfNoConfigurationCanNeedIt(
-            boolean isConfirmed, boolean excludesLateVotes, boolean isConfigured, boolean isTaken, boolean leaves)
-            throws IOException {
-        Membership members = new Membership(5, isTaken ? List.of(A2, member("a1", "")) : List.of(A2), List.of("of a1"));
+    @ValueSource(booleans = {true, false})
+    void when_aMemberListsTheRemoval_then_theNodeLeavesOnlyIfAQuorumConfirmsIt(boolean isConfirmed) throws IOException {
+        Membership members = new Membership(5, List.of(A2), List.of("of a1"));
         assertEquals(
-                leaves ? new BelongingVerdict.Removed(members) : new BelongingVerdict.Stays(),
-                rules(isConfigured).decide(List.of(report(OWN, members, isConfirmed, excludesLateVotes))));
+                isConfirmed ? new BelongingVerdict.Removed(members) : new BelongingVerdict.Stays(),
+                rules().decide(List.of(report(OWN, members, isConfirmed))));
     }
 
     @Test
     void when_itsOwnClusterDoesNotConfirmTheRemoval_then_theNodeStays() throws IOException {
         Membership withoutIt = new Membership(5, List.of(A2), List.of("of a1"));
         List<BelongingReport> reports = List.of(
-                report(OWN, new Membership(5, List.of(A2), List.of("of b")), true, true),
-                report(new Incarnation("restored", List.of(), null, 0), withoutIt, true, true),
+                report(OWN, new Membership(5, List.of(A2), List.of("of b")), true),
+                report(new Incarnation("restored", List.of(), null, 0), withoutIt, true),
                 new BelongingReport(Peer.of(A2, withoutIt), presence("of a2", OWN, "of a1"), null));
-        assertEquals(new BelongingVerdict.Stays(), rules(true, "of a1").decide(reports));
+        assertEquals(new BelongingVerdict.Stays(), rules("of a1").decide(reports));
     }
 
     @Test
     void when_theNodeIsBothRemovedAndLeftOut_then_theTakeoverCounts() throws IOException {
         Membership members = new Membership(5, List.of(A2, B), List.of("of a1"));
         List<BelongingReport> reports = List.of(
-                report(OWN, members, true, true),
-                new BelongingReport(Peer.of(B, members), presence("of b", OF_B), null));
-        assertEquals(new BelongingVerdict.TakenOver(OF_B), rules(false).decide(reports));
+                report(OWN, members, true), new BelongingReport(Peer.of(B, members), presence("of b", OF_B), null));
+        assertEquals(new BelongingVerdict.TakenOver(OF_B), rules().decide(reports));
     }
 
     @Test

@@ -96,7 +96,7 @@ class JoinRulesTest {
     private static Introduction running(long index, Member first, int level, boolean isConfirmed, String leader) {
         Membership members = new Membership(index, List.of(first, member(2), member(3), member(4)), List.of("removed"));
         return new Introduction(
-                empty("n2", "i2").admitted(FORMED), members, level, isConfirmed, 7, leader, true, false, false);
+                empty("n2", "i2").admitted(FORMED), members, level, isConfirmed, 7, leader, false, false);
     }
 
     private static Introduction running(Member first, boolean isConfirmed) {
@@ -272,7 +272,7 @@ class JoinRulesTest {
     void when_theClusterRequiresTokens_then_aNodeJoinsOnlyWithARootToken() throws Exception {
         Introduction open = running(VACANT, true);
         Introduction guarded =
-                new Introduction(open.identity(), open.membership(), open.level(), true, 7, "n2", true, true, false);
+                new Introduction(open.identity(), open.membership(), open.level(), true, 7, "n2", true, false);
         assertRefused(Reason.CONFIGURATION, () -> next(guarded));
 
         settings.add(ROOT_TOKEN);
@@ -284,8 +284,8 @@ class JoinRulesTest {
     void when_aFounderWasRemovedBeforeItLearnedOfTheCluster_then_itIsAdmitted() throws Exception {
         self = empty("n1", member(1).instance());
         Membership members = new Membership(5, List.of(member(2), member(3)), List.of(self.instance()));
-        Introduction other = new Introduction(
-                empty("n2", "i2").admitted(FORMED), members, Level.NEWEST, false, 7, "", false, false, false);
+        Introduction other =
+                new Introduction(empty("n2", "i2").admitted(FORMED), members, Level.NEWEST, false, 7, "", false, false);
         assertEquals(self.admitted(FORMED), next(other).admitted());
     }
 

@@ -40,8 +40,8 @@ class ReleaseCheckTest {
         Throwable failure = assertThrows(CompletionException.class, check.introductions(members)::join);
 
         String message = assertInstanceOf(Refusal.class, failure.getCause()).getMessage();
-        assertTrue(message.startsWith("n1 cannot run beside a release before 0.9.0, as on n3. "), message);
-        assertTrue(message.contains("stop all nodes") && message.contains("to 0.9.0 first"), message);
+        assertTrue(message.startsWith("n1 cannot run beside a release before 0.10.0, as on n3. "), message);
+        assertTrue(message.contains("stop all nodes") && message.contains("to 0.10.0 first"), message);
     }
 
     @Test

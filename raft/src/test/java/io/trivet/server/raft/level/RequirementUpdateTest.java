@@ -9,6 +9,7 @@ import io.trivet.server.raft.peer.ClusterStatus.MemberView;
 import io.trivet.server.raft.peer.RootToken;
 import io.trivet.server.raft.peer.Statuses;
 import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.TokenRequirement;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,29 +18,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RequirementUpdateTest {
-    /** Two voters have a root token, and the observer reports the given one. A level of 10 is what {@code raft.hold_level} reports. */
+    /** Two voters have a root token, and the observer reports the given one. */
     @ParameterizedTest
     @CsvSource({
-        "NONE,    PRESENT, 11, STORED",
-        "NONE,    PRESENT, 10, NONE",
-        "NONE,    ABSENT,  11, NONE",
-        "NONE,    UNKNOWN, 11, NONE",
-        "STORED,  ABSENT,  11, STORED",
-        "CLEARED, PRESENT, 11, CLEARED",
-        "CLEARED, UNKNOWN, 11, CLEARED",
-        "CLEARED, ABSENT,  11, NONE"
+        "NONE,    PRESENT, STORED",
+        "NONE,    ABSENT,  NONE",
+        "NONE,    UNKNOWN, NONE",
+        "STORED,  ABSENT,  STORED",
+        "CLEARED, PRESENT, CLEARED",
+        "CLEARED, UNKNOWN, CLEARED",
+        "CLEARED, ABSENT,  NONE"
     })
     void when_theLeaderHasPolledAllMembers_then_oneCheckSettlesTheRequirement(
-            TokenRequirement before, RootToken observer, int level, TokenRequirement after, @TempDir Path directory)
+            TokenRequirement before, RootToken observer, TokenRequirement after, @TempDir Path directory)
             throws Exception {
-        try (PlayedMembers cluster = new PlayedMembers(directory, 3, before == TokenRequirement.NONE ? 10 : 11)) {
+        try (PlayedMembers cluster = new PlayedMembers(directory, 3, Level.NEWEST)) {
             if (before != TokenRequirement.NONE) {
                 cluster.apply(new Command.RequireTokens(before, false));
             }
             List<MemberView> views = List.of(
-                    view(1, false, 11, RootToken.PRESENT),
-                    view(2, false, 11, RootToken.PRESENT),
-                    view(3, true, level, observer));
+                    view(1, false, RootToken.PRESENT), view(2, false, RootToken.PRESENT), view(3, true, observer));
             ClusterStatus found = new ClusterStatus("n1", 1, 1, cluster.store.level(), views);
 
             cluster.level.update(found);
@@ -51,8 +49,11 @@ class RequirementUpdateTest {
         }
     }
 
-    private static MemberView view(int number, boolean isObserver, int level, RootToken rootToken) {
+    private static MemberView view(int number, boolean isObserver, RootToken rootToken) {
         return new MemberView(
-                Members.addressed(PlayedMembers.member(number)), isObserver, Statuses.reporting(level, rootToken), 0);
+                Members.addressed(PlayedMembers.member(number)),
+                isObserver,
+                Statuses.reporting(Level.NEWEST, rootToken),
+                0);
     }
 }

@@ -61,11 +61,6 @@ public class PlayedNode implements RaftNode, RaftLog {
     }
 
     @Override
-    public boolean isConfiguredAt(long index) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public long appliedIndex() {
         return applied;
     }

@@ -165,7 +165,7 @@ class MemberHandshakeTest {
 
             Object response = send(connection, new PeerRequest(PeerRequest.Kind.STATUS, "", 1, new byte[0]));
 
-            assertEquals("this node works only with nodes of 0.9.0 or later", ((PeerResponse) response).message());
+            assertEquals("this node works only with nodes of 0.10.0 or later", ((PeerResponse) response).message());
             assertEquals(0, served.get());
         }
     }

@@ -58,15 +58,7 @@ class PeerCodecTest {
         Member member = new Member("n1", "abc", "h:1", "h:2");
         NodeIdentity identity = NodeIdentity.fresh("n1", "c").admitted(new Incarnation("f", List.of(member), null, 0));
         Introduction told = new Introduction(
-                identity,
-                new Membership(7, List.of(member, member), List.of("gone")),
-                3,
-                true,
-                5,
-                "n1",
-                true,
-                true,
-                true);
+                identity, new Membership(7, List.of(member, member), List.of("gone")), 3, true, 5, "n1", true, true);
         assertEquals(told, PeerCodec.decodeIntroduction(PeerCodec.encode(told)));
         Newcomer newcomer = new Newcomer(identity, 2, true);
         assertEquals(newcomer, PeerCodec.decodeNewcomer(PeerCodec.encode(newcomer)));
@@ -119,10 +111,6 @@ class PeerCodecTest {
         assertTrue(
                 hex(PeerCodec.encode(status)).endsWith("ffffffffffffffff" + "0000000000000002" + "0000000000000003"));
         assertEquals(status, PeerCodec.decodeStatus(PeerCodec.encode(status)));
-        MemberStatus older = PeerCodec.decodeStatus(without(4 * Long.BYTES + 1, PeerCodec.encode(status)));
-        assertEquals(MemberStatus.UNKNOWN_SPACE, older.freeBytes(), "of 0.9.0");
-        assertEquals(RootToken.UNKNOWN, older.rootToken(), "of 0.9.0");
-        assertEquals(Room.UNKNOWN, older.room(), "of 0.9.0");
         assertEquals(MemberStatus.UNREACHABLE, PeerCodec.decodeStatus(PeerCodec.encode(MemberStatus.UNREACHABLE)));
     }
 
@@ -137,13 +125,12 @@ class PeerCodecTest {
     }
 
     @Test
-    void when_anIntroductionLacksItsLastFields_then_onlyThatOfTheReleaseBeforeIsRead() throws IOException {
+    void when_anIntroductionLacksItsLastFields_then_itIsOfAnOldRelease() throws IOException {
         Introduction told =
-                new Introduction(NodeIdentity.fresh("n1", "c"), Membership.NONE, 1, false, 0, "", false, false, false);
-        byte[] ofReleaseBefore = without(3, PeerCodec.encode(told));
+                new Introduction(NodeIdentity.fresh("n1", "c"), Membership.NONE, 1, false, 0, "", false, false);
+        byte[] ofOldRelease = without(3, PeerCodec.encode(told));
 
-        assertEquals(told, PeerCodec.decodeIntroduction(ofReleaseBefore));
-        assertThrows(OldPeerException.class, () -> PeerCodec.decodeIntroduction(without(Short.BYTES, ofReleaseBefore)));
+        assertThrows(OldPeerException.class, () -> PeerCodec.decodeIntroduction(ofOldRelease));
     }
 
     private static byte[] without(int last, byte[] bytes) {

@@ -98,12 +98,12 @@ public final class TestMembers implements AutoCloseable {
      * Has a member introduce itself.
      *
      * @param level its cluster's level
-     * @param isOld whether it omits the fields that 0.9.0 and 0.10.0 have added
+     * @param isOld whether it omits the fields that the release before has added
      */
     public void introduce(NodeConfig.Member member, int level, boolean isOld) {
         byte[] all = PeerCodec.encode(
-                new Introduction(identity(member.id()), Membership.NONE, level, false, 0, "", false, false, false));
-        PeerResponse response = PeerResponse.ok(isOld ? Arrays.copyOf(all, all.length - Short.BYTES - 3) : all);
+                new Introduction(identity(member.id()), Membership.NONE, level, false, 0, "", false, false));
+        PeerResponse response = PeerResponse.ok(isOld ? Arrays.copyOf(all, all.length - 3) : all);
         serve(member.raft(), check(member.id(), member.raft()), request -> CompletableFuture.completedFuture(response));
     }
 

@@ -81,7 +81,6 @@ class RemovedDirectoryTest {
                 1,
                 "",
                 false,
-                false,
                 false);
         return RemovedDirectory.isAddedAgain(
                 new NodeIdentity("n2", "c", "old", NodeIdentity.EMPTY, state, OWN, Fence.NONE, null), RAFT, other);

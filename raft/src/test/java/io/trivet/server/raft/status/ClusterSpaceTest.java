@@ -55,11 +55,11 @@ class ClusterSpaceTest implements OwnCondition {
         assertEquals("n2", space.fullestMember());
         assertTrue(space.isUsedUp());
 
-        other = status("its disk is full");
+        other = Statuses.withRoom("its disk is full", new Room(-1, -1, Room.ALL_HISTORY));
         look();
         assertEquals(0, space.compactionGoal(), "the history is too small to help");
         compactionFreesSpace = true;
-        assertEquals(Room.ALL_HISTORY, space.compactionGoal(), "0.9.0 does not say how much it needs");
+        assertEquals(Room.ALL_HISTORY, space.compactionGoal());
         space.reset();
         assertEquals(0, space.compactionGoal());
     }

@@ -90,9 +90,9 @@ class StorageSpaceTest {
         store.flush();
         StorageSpace space = space(400 * MIB, "limits.min_free_disk=0");
         look(space, 16);
-        assertEquals("", space.shortage());
+        assertFalse(space.room().isUsedUp());
         look(space, 14);
-        assertFalse(space.shortage().isEmpty());
+        assertTrue(space.room().isUsedUp());
     }
 
     /** RocksDB would stop all writes at 36 new tables. */

@@ -9,7 +9,6 @@ import io.trivet.server.raft.peer.LeaderConnection;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
@@ -56,16 +55,16 @@ class ClusterClockTest {
         Write plain = TestQueue.put(1);
         Write once = new Write(plain.command(), null, new IdempotencyKey(new byte[] {1}, new byte[] {1}), null);
         Write locked = new Write(plain.command(), null, null, new HeldLock(new byte[] {1}, 1));
-        assertEquals(new Proposal(9, 0, List.of(plain)), clock.stamp(List.of(plain), 9, Level.NEWEST));
-        assertEquals(new Proposal(9, 5_000, List.of(once, plain)), clock.stamp(List.of(once, plain), 9, Level.NEWEST));
-        assertEquals(new Proposal(0, 5_000, List.of(locked)), clock.stamp(List.of(locked), -1, Level.NEWEST));
+        assertEquals(new Proposal(9, 0, List.of(plain)), clock.stamp(List.of(plain), 9));
+        assertEquals(new Proposal(9, 5_000, List.of(once, plain)), clock.stamp(List.of(once, plain), 9));
+        assertEquals(new Proposal(0, 5_000, List.of(locked)), clock.stamp(List.of(locked), -1));
     }
 
     @Test
     void when_aCompactionHasAToken_then_itsEntryHasTheTime() {
         Write compact = new Write(new Command.Compact(3), new TokenVersion("t", 1), null, null);
         clock.notBefore(1_000_000);
-        assertEquals(new Proposal(9, 1_000_000, List.of(compact)), clock.stamp(List.of(compact), 9, Level.NEWEST));
+        assertEquals(new Proposal(9, 1_000_000, List.of(compact)), clock.stamp(List.of(compact), 9));
     }
 
     @Test

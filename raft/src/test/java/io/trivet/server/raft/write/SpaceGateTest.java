@@ -98,8 +98,6 @@ class SpaceGateTest implements OwnCondition {
     void when_aMemberHasNoRoom_then_largeWritesWaitBeforeSmallOnes() {
         Write large = TestQueue.put(1, LARGE);
         report(new Room(-1, 1_000, 0));
-        assertFalse(SpaceGate.hasToWait(append(large)), "an older member would not send it again");
-
         append(new Command.RaiseLevel(Level.ROOM));
         List<Write> mixed = List.of(large, new Write(PUT), large, new Write(DELETE));
         assertEquals(List.of(true, false, true, false), haveToWait(mixed));

@@ -54,13 +54,12 @@ class StallGraceTest {
                         new LeaderConnection(SystemScheduler.INSTANCE),
                         ignored -> {}),
                 () -> nanos);
-        commit(new Command.RaiseLevel(Level.STALL_GRACE - 1));
+        commit(new Command.RaiseLevel(Level.NEWEST));
         pass(60_000);
         commit(new Command.GrantLease(2, 600_000, "600s"));
     }
 
     private void grant(long ttlMillis) {
-        commit(new Command.RaiseLevel(Level.NEWEST));
         commit(new Command.GrantLease(OWN, ttlMillis, ttlMillis + "ms"));
     }
 
@@ -69,7 +68,7 @@ class StallGraceTest {
     }
 
     private void append(Command command) {
-        inFlight.add(clock.stamp(List.of(new Write(command)), 0, store.level()));
+        inFlight.add(clock.stamp(List.of(new Write(command)), 0));
     }
 
     private void applyNext() {
@@ -148,13 +147,5 @@ class StallGraceTest {
         }
         assertFalse(isAlive());
         assertTrue(store.time().leaderless().size() < 10);
-    }
-
-    @Test
-    void when_aMemberMayBeOlder_then_noEntryReportsAStall() {
-        append(NEIGHBOUR);
-        pass(10_000);
-        append(NEIGHBOUR);
-        assertEquals(0, inFlight.getLast().stalledSince());
     }
 }

@@ -50,7 +50,7 @@ public final class ClientWrites {
 
     /** See {@link Idempotency#of}. */
     public @Nullable IdempotencyKey idempotencyKey(Request request, Command command, @Nullable HeldLock lock) {
-        return Idempotency.of(request, command, lock, writes::level);
+        return Idempotency.of(request, command, lock);
     }
 
     /**

@@ -87,14 +87,9 @@ final class RangeDeletions {
 
     /** etcd's own errors would not say what to do. */
     private static RuntimeException explained(Throwable failure) {
-        Failure.Cause cause = Failure.causeOf(failure);
-        String why = Threads.unwrap(failure).getMessage();
-        if (cause == Failure.Cause.OUT_OF_SPACE) {
+        if (Failure.causeOf(failure) == Failure.Cause.OUT_OF_SPACE) {
+            String why = Threads.unwrap(failure).getMessage();
             return refusal(Code.RESOURCE_EXHAUSTED, why + ", and a member's disk is too full for that; " + IN_PARTS);
-        } else if (cause == Failure.Cause.UPGRADE_ALL_MEMBERS) {
-            return refusal(
-                    Code.FAILED_PRECONDITION,
-                    "the range has more than 100,000 records or 64 MiB, and " + why + "; or " + IN_PARTS);
         }
         return new CompletionException(Threads.unwrap(failure));
     }

@@ -1,7 +1,6 @@
 package io.trivet.server.http.message;
 
 import io.trivet.server.service.ClusterService;
-import io.trivet.statemachine.command.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +23,8 @@ public final class EventIds {
         this.cluster = cluster;
     }
 
-    /** The id of a revision. It is a plain number while another member might refuse more than that. */
     String of(long revision) {
-        return cluster.hasLevel(Level.EVENT_INCARNATION)
-                ? revision + SEPARATOR + cluster.incarnation().id()
-                : String.valueOf(revision);
+        return revision + SEPARATOR + cluster.incarnation().id();
     }
 
     public static Id parse(String id) {

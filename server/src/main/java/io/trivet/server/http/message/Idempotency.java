@@ -5,7 +5,6 @@ import io.trivet.statemachine.checkpoint.Sha256;
 import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.HeldLock;
 import io.trivet.statemachine.command.IdempotencyKey;
-import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.Proposal;
 import io.trivet.statemachine.command.ProposalCodec;
@@ -15,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +33,8 @@ public final class Idempotency {
      *
      * @param command identifies the request, and is the same on each retry
      * @param lock the lock that must be held
-     * @param level the cluster's level
      */
-    public static @Nullable IdempotencyKey of(
-            Request request, Command command, @Nullable HeldLock lock, IntSupplier level) {
+    public static @Nullable IdempotencyKey of(Request request, Command command, @Nullable HeldLock lock) {
         String header = request.singleHeader(HEADER);
         if (header == null) {
             return null;
@@ -59,7 +55,7 @@ public final class Idempotency {
         Caller caller = request.authorization().caller();
         byte[] name = key.getBytes(StandardCharsets.US_ASCII);
         byte[] token = caller.token().getBytes(StandardCharsets.UTF_8);
-        if (token.length == 0 || level.getAsInt() < Level.SHARED_KEYS) {
+        if (token.length == 0) {
             return new IdempotencyKey(name, digest.digest(token));
         }
         byte[] asked = copy(digest).digest(owner(command, caller).getBytes(StandardCharsets.UTF_8));

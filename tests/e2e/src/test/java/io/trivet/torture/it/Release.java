@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /** The release before this one, built from the repository's history by {@code .ci/build-release}. No older one runs beside this one. */
 public enum Release {
-    LAST("2e5cfb678e8a1710c8e3f44749564218b0e6e229");
+    LAST("1ef4dbf89f8399280a7727c416f949cd7b2041a9");
 
     private static final Duration LIMIT = Duration.ofMinutes(15);
 

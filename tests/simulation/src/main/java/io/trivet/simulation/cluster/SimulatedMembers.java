@@ -109,15 +109,7 @@ public final class SimulatedMembers implements Guards, MemberSource, Rejoins.Pee
      */
     Introduction introduction() {
         return new Introduction(
-                identity,
-                current(),
-                store.level(),
-                member.leader() != null,
-                members.appliedTerm(),
-                "",
-                false,
-                false,
-                false);
+                identity, current(), store.level(), member.leader() != null, members.appliedTerm(), "", false, false);
     }
 
     // The other members

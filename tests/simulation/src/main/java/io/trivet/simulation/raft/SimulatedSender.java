@@ -80,7 +80,7 @@ final class SimulatedSender implements WriteSender {
     @Override
     public CompletableFuture<List<Outcome>> append(List<Write> writes) {
         int level = store.level();
-        byte[] entry = ProposalCodec.encode(clock.stamp(writes, wallMillis.getAsLong(), level), level);
+        byte[] entry = ProposalCodec.encode(clock.stamp(writes, wallMillis.getAsLong()), level);
         CompletableFuture<List<Outcome>> outcomes = new CompletableFuture<>();
         appendThread.execute(() -> {
             if (!member.isLeader()) {
