@@ -121,7 +121,7 @@ case_empty() {
   not kubectl get job trivet-init
 }
 
-# install_old OPTION…: the last release, with its chart. It is open by default.
+# install_old OPTION…: the last release, with its chart.
 install_old() {
   git -C "$root" archive --prefix old/ "$old_commit:dist/helm/trivet" | tar --extract
   chart=old install_chart "$@"
@@ -129,7 +129,7 @@ install_old() {
 
 case_upgrade() {
   local config
-  install_old --set config.raft.hold_level=true
+  install_old --set trustNetwork=true,config.raft.hold_level=true
   start_writer
   issue_member
   issue stranger extendedKeyUsage=serverAuth,clientAuth
@@ -137,17 +137,15 @@ case_upgrade() {
   secret short --from-literal token=too-short
 
   refused trustNetwork=true helm upgrade trivet "$chart" --set "image.repository=$REPOSITORY" --wait
-  refused trustNetwork=true page Upgrade
-  refused trustNetwork=true upgrade --set "image.tag=$TAG"
-  refused cluster.form upgrade --set "image.tag=$old_tag,trustNetwork=true"
-  refused '16 characters' upgrade --set trustNetwork=true,auth.existingSecret=short
-  refused 'root token in /run/trivet/auth/token' upgrade --set trustNetwork=true,auth.existingSecret=missing
-  refused allowed_names upgrade --set trustNetwork=true,tls.optional=true,tls.existingSecret=stranger
+  refused trustNetwork=true upgrade --set "image.tag=$TAG,trustNetwork=false"
+  refused '16 characters' upgrade --set auth.existingSecret=short
+  refused 'root token in /run/trivet/auth/token' upgrade --set auth.existingSecret=missing
+  refused allowed_names upgrade --set tls.optional=true,tls.existingSecret=stranger
   refused tls.optional=true upgrade --set tls.existingSecret=member,auth.existingSecret=root
   refused tls.optional=true upgrade --set={tls,auth}.generate=true
 
   config=$(kubectl get configmap trivet -o jsonpath='{.data.trivet\.yaml}')
-  upgrade --set trustNetwork=true
+  page Upgrade
   same "what an old pod would restart with" "$config" "$(kubectl get configmap trivet -o jsonpath='{.data.trivet\.yaml}')"
   prints "$TAG" kubectl exec trivet-0 -- trivet --version
   say "roll back"
