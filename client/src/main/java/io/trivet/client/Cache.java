@@ -58,6 +58,7 @@ public final class Cache implements AutoCloseable {
     private final Transport transport;
     private final Range range;
     private final Duration staleAfter;
+    private final Runnable onReload;
     private final CachedRecords records;
     private final CacheFeed feed;
     private final Reporter<State> reporter;
@@ -75,6 +76,7 @@ public final class Cache implements AutoCloseable {
         this.transport = recipes.transport;
         this.range = Objects.requireNonNull(range, "range");
         this.staleAfter = options.staleAfter();
+        this.onReload = options.reloadListener();
         this.freshNanos = transport.nanoTime();
         this.records = new CachedRecords(transport::incarnation);
         this.feed = new CacheFeed(recipes, range, records, options.changeListener(), new FeedObserver());
@@ -116,8 +118,15 @@ public final class Cache implements AutoCloseable {
     private final class FeedObserver implements CacheFeed.Observer {
         @Override
         public void loaded(long askedNanos) {
-            loaded.complete(null);
+            boolean isFirst = loaded.complete(null);
             confirm(askedNanos);
+            try {
+                if (!isFirst) {
+                    onReload.run();
+                }
+            } catch (Throwable e) { // a listener may throw anything, declared or not
+                listenerFailed(e);
+            }
         }
 
         @Override
@@ -158,6 +167,11 @@ public final class Cache implements AutoCloseable {
     /** Returns the store's revision at which the range had exactly these records. */
     public long revision() {
         return records.revision();
+    }
+
+    /** Returns the cluster incarnation that the records and their revision are of; empty if the responses name none. */
+    public String incarnation() {
+        return records.incarnation();
     }
 
     /**

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class CacheOptions extends RecipeOptions<CacheOptions, Cache.State> {
     private Duration staleAfter = Duration.ofSeconds(20);
     private @Nullable Consumer<WatchEvent> onChange;
+    private Runnable onReload = () -> {};
 
     CacheOptions() {}
 
@@ -44,6 +45,19 @@ public final class CacheOptions extends RecipeOptions<CacheOptions, Cache.State>
     public CacheOptions onChange(Consumer<WatchEvent> listener) {
         onChange = Objects.requireNonNull(listener, "listener");
         return this;
+    }
+
+    /**
+     * Sets the listener for reloads. It is called after each load but the first, even if no record differs, and under the same rules as
+     * {@link #onChange}. Only a reload moves the cache to another {@linkplain Cache#incarnation incarnation}.
+     */
+    public CacheOptions onReload(Runnable listener) {
+        onReload = Objects.requireNonNull(listener, "listener");
+        return this;
+    }
+
+    Runnable reloadListener() {
+        return onReload;
     }
 
     Duration staleAfter() {

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -121,6 +122,19 @@ class IncarnationTest {
         assertEquals(
                 "compacted",
                 assertInstanceOf(TrivetException.class, failure.getCause()).code());
+    }
+
+    @Test
+    void when_theSuccessorHasTheSameRecords_then_aCacheStillReportsItsReload() throws Exception {
+        prepareSuccessor(_ -> {});
+        CountDownLatch reloaded = new CountDownLatch(1);
+        Cache cache = client.cache(CONFIG, o -> o.onReload(reloaded::countDown));
+        String former = cache.incarnation();
+
+        replace();
+
+        assertTrue(reloaded.await(1, TimeUnit.MINUTES));
+        assertNotEquals(former, cache.incarnation());
     }
 
     private static String state(BlockingQueue<WatchEvent> events) throws InterruptedException {
