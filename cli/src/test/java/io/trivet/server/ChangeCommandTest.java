@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -374,11 +373,14 @@ class ChangeCommandTest {
         client.put(key("was-ttl"), "2");
         client.put(key("now-ttl"), "2", options -> options.ttl(HOUR));
         try (Lock _ = client.lock(key("lock"), options -> options.value("2"))) {
-            run("rollback", prefix, "--revision", past)
-                    .expect(0, "0 added, 1 changed, 0 deleted", "now-ttl is permanent in", "was-ttl is", "of which 4");
+            run("diff", prefix, "--revision", past).expect(0, "now-ttl is permanent in", "was-ttl is", "of which 4");
+            for (String name : List.of("now-ttl", "was-ttl")) {
+                run("rollback", prefix, "--revision", past).fails(1, "nothing is written", name + " is permanent in");
+                client.delete(key(name));
+            }
+            run("rollback", prefix, "--revision", past).expect(0, "1 added, 1 changed, 0 deleted", "of which 5");
 
-            assertEquals(List.of("config=1", "lock=2", "now-ttl=2", "was-ttl=2"), records());
-            assertNotNull(get("now-ttl").ttl());
+            assertEquals(List.of("config=1", "lock=2", "now-ttl=1"), records());
         }
     }
 

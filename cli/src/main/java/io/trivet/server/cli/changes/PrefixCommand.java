@@ -52,7 +52,7 @@ abstract class PrefixCommand extends RecordCommand {
         }
         Change.forEachKey(before, after, change -> {
             if (change.expires() && change.isPermanent()) {
-                warn("left out: " + Text.line(change.key()) + " is permanent in only one of the two states");
+                cannotCompare(Text.line(change.key()) + " is permanent in only one of the two states");
             } else if (change.keepsValue() && !change.changesType()) {
                 return;
             } else if (change.expires()) {
@@ -64,5 +64,10 @@ abstract class PrefixCommand extends RecordCommand {
         if (expiring > 0) {
             warn("left out: locks and records that expire, of which " + expiring + " changed");
         }
+    }
+
+    /** Is called for a permanent record that {@link #compare} cannot pass on. */
+    void cannotCompare(String reason) {
+        warn("left out: " + reason);
     }
 }

@@ -53,4 +53,10 @@ final class RollbackCommand extends WritingCommand {
         compare(prefix, current, past, plan::add);
         return commit(client, prefix, current, plan);
     }
+
+    /** Leaving the record out would roll back only a part of the prefix. */
+    @Override
+    void cannotCompare(String reason) {
+        throw new RefusedException(ExitCode.NEGATIVE, "nothing is written: " + reason + "; delete the key first");
+    }
 }
