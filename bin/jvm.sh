@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # root, name, failed and trivet_exported
+# shellcheck shell=bash disable=SC2154  # root, name and failed
 # How bin/trivet runs its JVM, so that scripts can trust standard output and the exit code. Launcher.java is the other side.
 #
 # A JVM prints logs, thread dumps and crash reports to descriptor 1. So that becomes standard error, and data gets another one.
@@ -23,7 +23,6 @@ exec_jvm() {
   find_free
   eval "exec $free>&1 1>&2"
   set -- "$1" "-Dtrivet.output=$free" "${@:2}"
-  [ -z "${trivet_exported+set}" ] || local -x "${trivet_exported[@]}"
   exec "$@"
 }
 

@@ -8,6 +8,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,6 +32,9 @@ public final class Launcher {
 
     /** The property with the script's PID. Set if the script waits for this process, which must not outlive it. */
     private static final String PID = "trivet.launcher";
+
+    /** Begins the name of the copy of a variable that the script may change. A copy is "=" and the caller's value, or empty for none. */
+    private static final String COPY = "TRIVET_CALLER_";
 
     private static final long PAUSE_MILLIS = 100;
     private static final int KILLED = 137;
@@ -63,6 +68,28 @@ public final class Launcher {
             return redirect;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this Java cannot pass a descriptor to a process", e);
+        }
+    }
+
+    /**
+     * Turns this process's environment into that of the script's caller. A variable that is not put again keeps its bytes.
+     *
+     * @throws IOException if the JVM has altered a value by decoding it
+     */
+    static void restoreVariables(Map<String, String> environment) throws IOException {
+        for (String copy : List.copyOf(environment.keySet())) {
+            if (copy.startsWith(COPY)) {
+                String name = copy.substring(COPY.length());
+                String value = environment.remove(copy);
+                if (value == null || value.isEmpty()) {
+                    environment.remove(name);
+                } else if (!value.substring(1).equals(environment.get(name))) {
+                    if (value.contains("\uFFFD")) {
+                        throw new IOException("the variable " + name + " is not valid " + Decoding.charset());
+                    }
+                    environment.put(name, value.substring(1));
+                }
+            }
         }
     }
 

@@ -2,24 +2,21 @@ package io.trivet.server.cli.process;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A user's program that runs in the foreground for this process: it has the same terminal and environment, and signals
- * are forwarded to it.
+ * are forwarded to it. Java passes on no descriptors but the three standard streams.
  */
 public final class Program implements AutoCloseable {
-    /** Termination signals, which go to the program and all its descendants. Other signals go only to the program. */
+    /** Termination signals, which go to the program, and after its exit to its descendants. Other signals go only to the program. */
     private static final Set<String> TERMINATING = Set.of("HUP", "INT", "QUIT", "TERM");
 
     /** The signals that a terminal itself sends to all processes in its foreground. */
@@ -85,9 +82,9 @@ public final class Program implements AutoCloseable {
         started = new Started(process, new StartedProcesses(process.toHandle(), mark));
     }
 
-    private static ProcessBuilder builder(List<String> command, Map<String, String> environment) {
+    private static ProcessBuilder builder(List<String> command, Map<String, String> environment) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command);
-        restore(builder.environment());
+        Launcher.restoreVariables(builder.environment());
         builder.environment().putAll(environment);
         return builder;
     }
@@ -157,43 +154,15 @@ public final class Program implements AutoCloseable {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /**
-     * Restores the user's locale. {@code bin/trivet} may have set another for Java, and passes the original in
-     * properties.
-     */
-    private static void restore(Map<String, String> environment) {
-        for (String variable : List.of("LC_ALL", "LANGUAGE")) {
-            String value = System.getProperty("trivet." + variable.toLowerCase(Locale.ROOT));
-            if (value != null && value.isEmpty()) {
-                environment.remove(variable);
-            } else if (value != null) {
-                environment.put(variable, value);
-            }
-        }
-    }
-
-    /** Forwards a signal with {@code kill}, because Java itself can send only SIGTERM and SIGKILL. */
     private synchronized void forward(String signal) {
         received.add(signal);
         if (started == null || (OF_TERMINAL.contains(signal) && isInForeground())) {
             return;
         }
-        Set<ProcessHandle> receivers = TERMINATING.contains(signal)
-                ? started().all.running()
-                : Set.of(started().process.toHandle());
-        String pids = receivers.stream()
-                .filter(ProcessHandle::isAlive)
-                .map(receiver -> String.valueOf(receiver.pid()))
-                .collect(Collectors.joining(" "));
-        if (pids.isEmpty()) {
-            return;
-        }
-        try {
-            new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pids)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD) // one may have exited meanwhile
-                    .start();
-        } catch (IOException e) {
-            receivers.forEach(ProcessHandle::destroy);
+        if (TERMINATING.contains(signal)) {
+            started().all.end(signal);
+        } else {
+            started().all.signal(signal);
         }
     }
 
@@ -224,21 +193,18 @@ public final class Program implements AutoCloseable {
         awaitAll(FOR_EVER);
     }
 
-    /** Sends SIGTERM to the program and all its descendants, and kills those that remain after the grace period. */
+    /** Sends SIGTERM to the program and afterwards to its descendants, and kills all that remain after the grace period. */
     public void terminate(Duration grace) throws InterruptedException {
         StartedProcesses all = started().all;
-        all.running().forEach(ProcessHandle::destroy);
-        if (all.awaitExit(grace)) {
-            return;
-        }
-        Set<ProcessHandle> killed = new HashSet<>();
-        for (Set<ProcessHandle> left = all.running(); killed.addAll(left); left = all.running()) {
-            left.forEach(ProcessHandle::destroyForcibly);
+        all.terminate();
+        if (!all.awaitExit(grace)) {
+            all.kill();
         }
     }
 
     @Override
     public void close() {
         signals.close();
+        started().all.endRest();
     }
 }

@@ -5,17 +5,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A program and all its descendants. On Linux this includes orphans, which are recognized by a marker in their
  * environment. A process that has started its own session, as daemons do, no longer counts once its parent has exited.
  * Thread-safe.
+ *
+ * <p>A signal that ends them goes to the program first, and to any other process only after its parent has exited. So a server stops its
+ * workers in its own way, also if a script has started it.
  */
 final class StartedProcesses {
     private static final String VARIABLE = "TRIVET_JOB";
@@ -23,15 +30,20 @@ final class StartedProcesses {
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long MAX_PAUSE_MILLIS = 500;
 
+    private final ProcessHandle program;
     private final String mark;
 
-    /**
-     * The known processes, parents before children, so that no parent starts a new child when its child gets a signal.
-     */
+    /** The known processes, parents before children, so that no parent starts a new child when its child is killed. */
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
+
+    /** The signal of the last call of {@link #end}, and the processes that have received it since. */
+    private @Nullable String ending;
+
+    private final Set<ProcessHandle> signalled = new HashSet<>();
 
     /** @param mark what {@link #mark} returned for the program's environment */
     StartedProcesses(ProcessHandle program, String mark) {
+        this.program = program;
         this.mark = mark;
         known.add(program);
     }
@@ -44,7 +56,7 @@ final class StartedProcesses {
     }
 
     /** The processes that are currently running. */
-    synchronized Set<ProcessHandle> running() {
+    private synchronized Set<ProcessHandle> running() {
         String session = session("self");
         if (!session.isEmpty()) {
             ProcessHandle.allProcesses()
@@ -58,11 +70,83 @@ final class StartedProcesses {
         return new LinkedHashSet<>(known);
     }
 
-    /** Waits until all processes have exited. Returns false on timeout. */
+    /** Sends a signal to the program alone. */
+    void signal(String signal) {
+        send(signal, Stream.of(program));
+    }
+
+    /** Sends a signal that is to end all processes. Those whose turn comes later get it from {@link #awaitExit} or {@link #endRest}. */
+    synchronized void end(String signal) {
+        ending = signal;
+        signalled.clear();
+        passOn();
+    }
+
+    /** Ends all processes with SIGTERM, but does not repeat that signal: many servers take a second one as an order to abort. */
+    synchronized void terminate() {
+        if (!"TERM".equals(ending)) {
+            end("TERM");
+        }
+    }
+
+    /** Sends the signal of {@link #end} to the processes whose turn has come. Returns whether any process is running. */
+    private synchronized boolean passOn() {
+        Set<ProcessHandle> running = running();
+        if (running.contains(program)) {
+            sendOnce(Stream.of(program));
+        } else {
+            sendOnce(running.stream()
+                    .filter(process ->
+                            process.parent().filter(running::contains).isEmpty()));
+        }
+        return !running.isEmpty();
+    }
+
+    /** Sends the signal of {@link #end} to all processes that have not received it, for a caller that will not wait for their turns. */
+    synchronized void endRest() {
+        if (ending != null) {
+            sendOnce(running().stream());
+        }
+    }
+
+    private void sendOnce(Stream<ProcessHandle> processes) {
+        if (ending != null) {
+            send(ending, processes.filter(signalled::add));
+        }
+    }
+
+    /** Java itself can send only SIGTERM and SIGKILL, so other signals need {@code kill}. */
+    private static void send(String signal, Stream<ProcessHandle> processes) {
+        List<ProcessHandle> receivers = processes.filter(ProcessHandle::isAlive).toList();
+        if (signal.equals("TERM") || receivers.isEmpty()) {
+            receivers.forEach(ProcessHandle::destroy);
+            return;
+        }
+        String pids = receivers.stream()
+                .map(receiver -> String.valueOf(receiver.pid()))
+                .collect(Collectors.joining(" "));
+        try {
+            new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pids)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD) // one may have exited meanwhile
+                    .start();
+        } catch (IOException e) {
+            receivers.forEach(ProcessHandle::destroy);
+        }
+    }
+
+    /** Sends SIGKILL to all processes at once. */
+    void kill() {
+        Set<ProcessHandle> killed = new HashSet<>();
+        for (Set<ProcessHandle> left = running(); killed.addAll(left); left = running()) {
+            left.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /** Waits until all processes have exited, and passes on the signal of {@link #end} meanwhile. Returns false on timeout. */
     boolean awaitExit(Duration limit) throws InterruptedException {
         long start = System.nanoTime();
         long pause = FIRST_PAUSE_MILLIS;
-        while (!running().isEmpty()) {
+        while (passOn()) {
             long left = limit.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             if (left <= 0) {
                 return false;

@@ -151,6 +151,7 @@ class ShellScriptIT {
     void when_bytesAreValidOrOnlyPassedOn_then_theyAreKept() {
         assertEnds(0, "\uFFFD", "printf '\\xef\\xbf\\xbd' | trivet put odd - && trivet get odd");
         assertEnds(0, " e9 0a\n", "EDITOR=$'\\xe9' trivet lock l -- printenv EDITOR | od -An -tx1");
+        assertEnds(0, " e9 0a\n", "lower=$'\\xe9' trivet lock l -- printenv lower | od -An -tx1");
     }
 
     @ParameterizedTest
@@ -260,6 +261,26 @@ class ShellScriptIT {
         String values = names.replace(" ", " *\n") + " *\n";
         assertEnds(0, values, export + "trivet lock l -- printenv " + names);
         assertEnds(0, values, export + "trivet edit k --editor 'printenv " + names + "; :'");
+    }
+
+    /** No JVM starts with these options. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "lock l -- sh show",
+                "exec none/ -- sh show",
+                "edit k --editor 'sh show'",
+                "mirror fresh/ \"$(mktemp -d -p .)\" --once --on-change 'sh show'"
+            })
+    void when_variablesAreMeantForTheCommand_then_onlyItGetsThem_unchanged(String command) {
+        assertEnds(0, "-Xss1 'ä *'\n@missing\n-Xmx1\n\n/c\n", """
+                trivet put fresh/a 1 || exit
+                echo 'printenv JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS LANGUAGE CDPATH LC_ALL
+                  ! env | grep -e ^TRIVET_CALLER -e ^SHELLOPTS=.*noglob' > show
+                export JAVA_TOOL_OPTIONS=$'-Xss1 \\'\\xc3\\xa4 *\\'' JDK_JAVA_OPTIONS=@missing _JAVA_OPTIONS=-Xmx1
+                export LANGUAGE= CDPATH=/c SHELLOPTS
+                env -u LC_ALL LANG=C trivet COMMAND
+                """.replace("COMMAND", command));
     }
 
     @Test
