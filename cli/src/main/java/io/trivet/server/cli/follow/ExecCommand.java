@@ -6,6 +6,7 @@ import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.process.Decoding;
 import io.trivet.server.cli.process.Program;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.failure.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "exec",
         description = {
             "Runs a command with the keys under a prefix as environment variables, and restarts it when they change.",
-            "Exits with the command's exit code. The command keeps running through an outage."
+            "Exits with the command's exit code. The command keeps running through an outage.",
+            "Exits with 2 if a key cannot be a variable. The command inherits no descriptors but 0, 1 and 2."
         })
 final class ExecCommand extends FollowCommand {
     @Parameters(
@@ -53,10 +55,14 @@ final class ExecCommand extends FollowCommand {
     int follow(TrivetClient client, Bursts bursts) throws InterruptedException {
         requireLast(command);
         try (Follower follower = open(client, bursts)) {
-            Map<String, String> environment = environment(follower, follower.latest());
-            try (Program program = Program.start(command, environment)) {
+            Variables variables = variables(follower, follower.latest().orElseThrow());
+            if (!variables.isComplete()) {
+                warn("the command is not started, as it would lack a key");
+                return ExitCode.CONFIGURATION.code();
+            }
+            try (Program program = Program.start(command, variables.values())) {
                 try {
-                    restartOnChanges(program, environment, follower, bursts);
+                    restartOnChanges(program, variables.values(), follower, bursts);
                     return program.waitFor();
                 } finally {
                     program.terminate(stopTimeout); // what the command has left would keep its environment for ever
@@ -74,10 +80,18 @@ final class ExecCommand extends FollowCommand {
         Map<String, String> running = first;
         CompletableFuture<?> exit = endAtExit(program, bursts);
         while (bursts.await(FOR_EVER)) {
-            Revision revision = follower.latest();
-            Map<String, String> next = environment(follower, revision);
-            if (!next.equals(running) && fits(program, next, revision) && exit.cancel(false)) {
+            Revision revision = follower.latest().orElse(null);
+            if (revision == null) {
+                continue;
+            }
+            Variables variables = variables(follower, revision);
+            Map<String, String> next = variables.values();
+            if (!variables.isComplete()) {
+                warn("the command keeps its environment, as that of revision " + revision.number()
+                        + " would lack a key");
+            } else if (!next.equals(running) && fits(program, next, revision) && exit.cancel(false)) {
                 if (!program.restart(next, stopTimeout)) {
+                    warn("the command is stopping, so it does not get revision " + revision.number());
                     return;
                 }
                 warn("restarted the command with revision " + revision.number());
@@ -94,10 +108,10 @@ final class ExecCommand extends FollowCommand {
         return exit;
     }
 
-    private Map<String, String> environment(Follower follower, Revision revision) {
+    private Variables variables(Follower follower, Revision revision) {
         Variables variables = Variables.of(revision.records(), allowed, Decoding.charset());
-        follower.reportSkipped(variables.skipped());
-        return variables.values();
+        follower.reportUnusable(variables.skipped());
+        return variables;
     }
 
     private boolean fits(Program program, Map<String, String> environment, Revision revision)

@@ -8,12 +8,14 @@ import io.trivet.client.TrivetException;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.text.Text;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The records under a prefix, one revision at a time, and the messages about them. One thread uses it. */
 final class Follower implements AutoCloseable {
@@ -21,8 +23,10 @@ final class Follower implements AutoCloseable {
     private final Bursts bursts;
     private final Consumer<String> warn;
     private final Cache cache;
-    private Revision shown = new Revision(0, new TreeMap<>());
     private Set<String> reported = Set.of();
+
+    /** The incarnation of the last records: empty if it is unknown, and null if there are no records. */
+    private @Nullable String source;
 
     /** Only the cache's listeners use these, and it calls them one at a time. */
     private String failure = "";
@@ -30,7 +34,7 @@ final class Follower implements AutoCloseable {
     private boolean isStale;
 
     /** @param records by their names, which are their keys without the prefix */
-    record Revision(long number, NavigableMap<String, KeyValue> records) {}
+    record Revision(String incarnation, long number, NavigableMap<String, KeyValue> records) {}
 
     /**
      * Loads the records.
@@ -46,6 +50,7 @@ final class Follower implements AutoCloseable {
                 prefix.isEmpty() ? Range.all() : Range.prefix(prefix),
                 options -> options.staleAfter(staleAfter)
                         .onChange(_ -> bursts.changed())
+                        .onReload(bursts::changed)
                         .onFailure(this::failed)
                         .onState(this::entered));
         if (cache.snapshot().records().isEmpty()) {
@@ -72,36 +77,44 @@ final class Follower implements AutoCloseable {
         isStale = state == Cache.State.STALE;
     }
 
-    /** Returns the latest revision. An empty cluster that has replaced the former one does not count until it has records. */
-    Revision latest() {
+    /** Sets the {@linkplain #source source} of records that an earlier process has left. */
+    void resume(String incarnation) {
+        source = incarnation;
+    }
+
+    /**
+     * Returns the latest revision, unless it is empty and nothing proves that the last records were deleted. Only their own incarnation
+     * proves that: any other may be a cluster that has lost its data.
+     */
+    Optional<Revision> latest() {
         bursts.clear();
-        Cache.Snapshot snapshot = cache.snapshot();
-        if (snapshot.records().isEmpty() && isBeforeShownRecords(snapshot.revision())) {
-            warn.accept("the cluster was replaced, and has nothing under " + Text.line(prefix)
-                    + "; keeping the last records until it has");
-            return shown;
+        String incarnation;
+        Cache.Snapshot snapshot;
+        do { // a reload may come between the calls
+            incarnation = cache.incarnation();
+            snapshot = cache.snapshot();
+        } while (!incarnation.equals(cache.incarnation()));
+        if (snapshot.records().isEmpty() && source != null && (source.isEmpty() || !source.equals(incarnation))) {
+            report(List.of("the cluster was replaced, and has nothing under " + Text.line(prefix)
+                    + "; keeping the last records until it has"));
+            return Optional.empty();
         }
+        source = snapshot.records().isEmpty() ? null : incarnation;
         NavigableMap<String, KeyValue> records = new TreeMap<>();
         snapshot.records().forEach((key, record) -> records.put(key.substring(prefix.length()), record));
-        shown = new Revision(snapshot.revision(), records);
-        return shown;
+        return Optional.of(new Revision(incarnation, snapshot.revision(), records));
     }
 
-    private boolean isBeforeShownRecords(long revision) {
-        return shown.records().values().stream().anyMatch(record -> record.modRevision() > revision);
+    /** Reports each key that cannot be used once, for as long as the reason stays the same. */
+    void reportUnusable(Map<String, String> reasonsByName) {
+        report(reasonsByName.entrySet().stream()
+                .map(reason -> "cannot use " + Text.line(prefix + reason.getKey()) + ": " + reason.getValue())
+                .toList());
     }
 
-    /** Reports each skipped key once, for as long as it is skipped for the same reason. */
-    void reportSkipped(Map<String, String> reasonsByName) {
-        Set<String> messages = new HashSet<>();
-        reasonsByName.forEach((name, reason) -> {
-            String message = "skipping " + Text.line(prefix + name) + ": " + reason;
-            messages.add(message);
-            if (!reported.contains(message)) {
-                warn.accept(message);
-            }
-        });
-        reported = messages;
+    private void report(List<String> messages) {
+        messages.stream().filter(message -> !reported.contains(message)).forEach(warn);
+        reported = Set.copyOf(messages);
     }
 
     @Override

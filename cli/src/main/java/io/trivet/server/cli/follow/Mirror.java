@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
@@ -30,6 +31,7 @@ import java.util.concurrent.Semaphore;
 final class Mirror implements AutoCloseable {
     private final Path root;
     private final String prefix;
+    private final Permissions permissions;
 
     /** Is taken while the files are of two revisions, and for good when a signal ends this process. */
     private final Semaphore switching = new Semaphore(1);
@@ -38,31 +40,54 @@ final class Mirror implements AutoCloseable {
     private MirrorState state;
     private boolean isObstructed;
 
-    Mirror(Path root, String prefix) throws IOException {
+    Mirror(Path root, String prefix, Permissions permissions) throws IOException {
         this.root = root.toAbsolutePath();
         this.prefix = prefix;
-        state = new MirrorState(this.root, prefix);
+        this.permissions = permissions;
+        state = openState();
         Runtime.getRuntime().addShutdownHook(atExit);
+    }
+
+    private MirrorState openState() throws IOException {
+        createIfMissing(root);
+        return new MirrorState(root, prefix);
+    }
+
+    private void createIfMissing(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createIfMissing(Disk.parent(directory));
+            Disk.makeDirectories(directory);
+            permissions.open(directory);
+        }
+    }
+
+    /** The cluster incarnation whose records the files have, if there are files. It is an empty text if it is unknown. */
+    Optional<String> source() throws IOException {
+        return state.own().stream().allMatch(entry -> entry.endsWith("/"))
+                ? Optional.empty()
+                : Optional.of(state.source());
     }
 
     /**
      * Makes the files those of some records.
      *
+     * @param incarnation that of the cluster which has the records
      * @param records by the names of their files
      * @return the reasons why records have no file, by name
      */
-    Map<String, String> update(Map<String, KeyValue> records) throws IOException {
+    Map<String, String> update(String incarnation, Map<String, KeyValue> records) throws IOException {
         Set<String> listed = state.own();
         if (state.isGone()) {
             MirrorState gone = state;
-            state = new MirrorState(root, prefix);
+            state = openState();
             gone.close();
         }
-        MirrorPlan plan = new MirrorPlan(root, listed, records);
+        state.setSource(incarnation);
+        MirrorPlan plan = new MirrorPlan(root, listed, records, permissions);
         isObstructed = plan.isObstructed;
         Disk.deleteTree(state.staging());
         try {
-            carryOut(plan, stage(plan.writes));
+            carryOut(plan, stage(plan));
         } finally {
             Disk.deleteTree(state.staging());
         }
@@ -70,15 +95,20 @@ final class Mirror implements AutoCloseable {
     }
 
     /** Returns the new files by the names that they will get. */
-    private Map<String, Path> stage(Map<String, KeyValue> writes) throws IOException {
+    private Map<String, Path> stage(MirrorPlan plan) throws IOException {
         Map<String, Path> staged = new LinkedHashMap<>();
-        for (Map.Entry<String, KeyValue> write : writes.entrySet()) {
+        for (Map.Entry<String, KeyValue> write : plan.writes.entrySet()) {
             if (staged.isEmpty()) {
                 createDirectory(state.staging());
             }
             Path file = state.staging().resolve(String.valueOf(staged.size()));
             try (FileChannel channel = Disk.createFile(file, CREATE_NEW, WRITE)) {
                 Channels.newOutputStream(channel).write(write.getValue().value());
+                if (plan.own.contains(write.getKey())) {
+                    permissions.inherit(file, root.resolve(write.getKey()));
+                } else {
+                    permissions.initialize(file, plan.existingParent(write.getKey()));
+                }
                 channel.force(true);
             }
             staged.put(write.getKey(), file);
@@ -105,6 +135,11 @@ final class Mirror implements AutoCloseable {
             for (String entry : plan.missingDirectories) {
                 createDirectory(place(entry, touched));
             }
+            for (String entry : own) {
+                if (entry.endsWith("/")) {
+                    permissions.open(resolve(entry));
+                }
+            }
             for (Map.Entry<String, Path> file : staged.entrySet()) {
                 Files.move(file.getValue(), place(file.getKey(), touched), StandardCopyOption.ATOMIC_MOVE);
             }
@@ -119,15 +154,21 @@ final class Mirror implements AutoCloseable {
         state.setOwn(own);
     }
 
-    /** Resolves an entry that is about to change, and notes its directory. A link may have appeared since the plan was made. */
+    /** Resolves an entry that is about to change, and notes its directory. */
     private Path place(String entry, Set<Path> touched) throws IOException {
+        Path path = resolve(entry);
+        touched.add(Disk.parent(path));
+        return path;
+    }
+
+    /** Resolves an entry, unless a link has appeared above it since the plan was made. */
+    private Path resolve(String entry) throws IOException {
         String name = MirrorPlan.nameOf(entry);
         for (String parent : MirrorPlan.parents(name)) {
             if (Files.isSymbolicLink(root.resolve(parent))) {
                 throw new FileSystemException(root.resolve(parent).toString(), null, "it is a symbolic link");
             }
         }
-        touched.add(Disk.parent(root.resolve(name)));
         return root.resolve(name);
     }
 

@@ -4,6 +4,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.server.cli.follow.Follower.Revision;
 import io.trivet.server.cli.process.Program;
 import io.trivet.server.cli.records.Terminal;
+import io.trivet.server.failure.ExitCode;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -40,8 +41,16 @@ final class MirrorCommand extends FollowCommand {
             description = "a shell command to run after files have changed, such as 'nginx -s reload'")
     private @Nullable String onChange;
 
-    @Option(names = "--once", description = "exit after one update, with the exit code of --on-change")
+    @Option(
+            names = "--once",
+            description = "exit after one update: with the exit code of --on-change, or with 6 if a key gets no file")
     private boolean isOnce;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "the mode of all files, such as 644; by default a file keeps its mode, and a new one has 600")
+    private @Nullable String mode;
 
     /** The exit code that a signal has decided; 0 if there was none. */
     private int stopCode;
@@ -56,7 +65,8 @@ final class MirrorCommand extends FollowCommand {
             throw misuse("DIR is empty; the working directory is .");
         }
         try (Follower follower = open(client, bursts);
-                Mirror mirror = new Mirror(path, prefix())) {
+                Mirror mirror = new Mirror(path, prefix(), permissions())) {
+            mirror.source().ifPresent(follower::resume);
             int code = update(mirror, follower);
             if (!isOnce) {
                 keepUpdating(mirror, follower, bursts);
@@ -67,6 +77,13 @@ final class MirrorCommand extends FollowCommand {
         } catch (IOException e) {
             throw new IOException(sentence(e), e);
         }
+    }
+
+    private Permissions permissions() {
+        if (mode != null && !mode.matches("0?[4-7][0-7][0-7]")) {
+            throw misuse("--mode needs three octal digits that let the owner read, such as 644");
+        }
+        return new Permissions(mode == null ? null : Integer.valueOf(mode, 8));
     }
 
     private void keepUpdating(Mirror mirror, Follower follower, Bursts bursts) throws InterruptedException {
@@ -89,19 +106,23 @@ final class MirrorCommand extends FollowCommand {
                 + Disk.reason(e);
     }
 
-    /** Returns the exit code of the user's command, or 0 if that has not run. */
+    /** Returns the exit code of this update: 0 only if each key has its file, and the user's command has succeeded for them. */
     private int update(Mirror mirror, Follower follower) throws IOException, InterruptedException {
-        Revision revision = follower.latest();
-        follower.reportSkipped(mirror.update(revision.records()));
-        if (!mirror.hasChanged()) {
-            return 0;
+        Revision revision = follower.latest().orElse(null);
+        if (revision == null) {
+            return ExitCode.CLUSTER.code();
         }
-        warn(path + " has revision " + revision.number());
-        int code = onChange == null ? 0 : run(onChange, revision);
-        if (stopCode == 0) {
+        Map<String, String> skipped = mirror.update(revision.incarnation(), revision.records());
+        follower.reportUnusable(skipped);
+        if (mirror.hasChanged()) {
+            warn(path + " has revision " + revision.number());
+            int code = onChange == null ? 0 : run(onChange, revision);
+            if (code != 0 || stopCode != 0) {
+                return code;
+            }
             mirror.acknowledgeChange();
         }
-        return code;
+        return (skipped.isEmpty() ? ExitCode.OK : ExitCode.STORAGE).code();
     }
 
     private int run(String command, Revision revision) throws IOException, InterruptedException {

@@ -54,6 +54,7 @@ final class MirrorPlan {
     boolean isObstructed;
 
     private final Path root;
+    private final Permissions permissions;
     private final Map<String, Kind> kinds = new HashMap<>();
 
     private enum Kind {
@@ -64,8 +65,10 @@ final class MirrorPlan {
     }
 
     /** @param listed the entries that the mirror may have created */
-    MirrorPlan(Path root, Set<String> listed, Map<String, KeyValue> records) throws IOException {
+    MirrorPlan(Path root, Set<String> listed, Map<String, KeyValue> records, Permissions permissions)
+            throws IOException {
         this.root = root;
+        this.permissions = permissions;
         for (String entry : listed) {
             String name = nameOf(entry);
             if (flaw(name) == null && kind(name) == (entry.endsWith("/") ? Kind.DIRECTORY : Kind.FILE)) {
@@ -130,7 +133,8 @@ final class MirrorPlan {
             }
         }
         obsolete.remove(name);
-        if (kind(name) != Kind.FILE || !hasContent(root.resolve(name), record.value())) {
+        Path file = root.resolve(name);
+        if (kind(name) != Kind.FILE || !hasContent(file, record.value()) || !permissions.fit(file)) {
             writes.put(name, record);
         }
     }
@@ -170,6 +174,16 @@ final class MirrorPlan {
         try (InputStream in = Files.newInputStream(file, NOFOLLOW_LINKS)) {
             return Arrays.equals(in.readNBytes(value.length + 1), value);
         }
+    }
+
+    /** The deepest directory above a name that exists already. */
+    Path existingParent(String name) throws IOException {
+        for (String parent : parents(name).reversed()) {
+            if (kind(parent) == Kind.DIRECTORY) {
+                return root.resolve(parent);
+            }
+        }
+        return root;
     }
 
     /** What is at a name. Nothing is below a symbolic link. */

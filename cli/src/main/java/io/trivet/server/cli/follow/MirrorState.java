@@ -30,8 +30,11 @@ final class MirrorState implements AutoCloseable {
     /** The prefix, and then the entries, each followed by a NUL. */
     private final Path ownFile;
 
-    /** Exists from before a change of the files until the user's command has run for it. */
+    /** Exists from before a change of the files until the user's command has succeeded for it. */
     private final Path changedFile;
+
+    /** The cluster incarnation whose records the files have. */
+    private final Path sourceFile;
 
     private final FileChannel lock;
     private final @Nullable Object lockIdentity;
@@ -50,6 +53,7 @@ final class MirrorState implements AutoCloseable {
         lockFile = directory.resolve("lock");
         ownFile = directory.resolve("own");
         changedFile = directory.resolve("changed");
+        sourceFile = directory.resolve("source");
         if (Files.isSymbolicLink(directory)) {
             throw new TakenException(directory + " is a symbolic link; delete it");
         }
@@ -108,6 +112,17 @@ final class MirrorState implements AutoCloseable {
             new TreeSet<>(entries).forEach(entry -> text.append(entry).append('\0'));
             Disk.replace(ownFile, Keys.bytes(text.toString()));
             own = Set.copyOf(entries);
+        }
+    }
+
+    /** The cluster incarnation whose records the files have; empty if it is unknown. */
+    String source() throws IOException {
+        return Disk.exists(sourceFile) ? Keys.of(Files.readAllBytes(sourceFile)) : "";
+    }
+
+    void setSource(String incarnation) throws IOException {
+        if (!incarnation.equals(source())) {
+            Disk.replace(sourceFile, Keys.bytes(incarnation));
         }
     }
 

@@ -55,6 +55,11 @@ record Variables(Map<String, String> values, Map<String, String> skipped) {
         return variables;
     }
 
+    /** Whether each record has its variable. */
+    boolean isComplete() {
+        return skipped.isEmpty();
+    }
+
     private static @Nullable String refusal(String name, String value, Set<String> allowed, Charset charset) {
         if (!NAME.matcher(name).matches()) {
             return "a variable's name has only ASCII letters, digits and _, and begins with no digit";

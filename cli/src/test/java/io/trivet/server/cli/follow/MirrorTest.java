@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a mirror. Unless a test keeps one open, each update is that of a new process. */
 class MirrorTest {
+    private static final String CLUSTER = "incarnation";
+
     @TempDir
     private Path parent;
 
@@ -33,11 +35,15 @@ class MirrorTest {
         root = parent.resolve("m");
     }
 
+    private Mirror open(String prefix) throws IOException {
+        return new Mirror(root, prefix, new Permissions(null));
+    }
+
     /** Returns the skipped names. */
     @CanIgnoreReturnValue
     private Set<String> update(String... records) throws IOException {
-        try (Mirror mirror = new Mirror(root, "shop/")) {
-            return mirror.update(Records.of(records)).keySet();
+        try (Mirror mirror = open("shop/")) {
+            return mirror.update(CLUSTER, Records.of(records)).keySet();
         }
     }
 
@@ -140,13 +146,13 @@ class MirrorTest {
 
     @Test
     void when_filesAreEditedOrDeleted_then_theNextUpdateRepairsThem() throws IOException {
-        try (Mirror mirror = new Mirror(root, "shop/")) {
-            mirror.update(Records.of("a", "1", "b/c", "2"));
+        try (Mirror mirror = open("shop/")) {
+            mirror.update(CLUSTER, Records.of("a", "1", "b/c", "2"));
             Files.writeString(root.resolve("a"), "12");
-            mirror.update(Records.of("a", "1", "b/c", "2"));
+            mirror.update(CLUSTER, Records.of("a", "1", "b/c", "2"));
             assertEquals("m/a=1 m/b m/b/c=2", tree());
             Disk.deleteTree(root);
-            mirror.update(Records.of("a", "1"));
+            mirror.update(CLUSTER, Records.of("a", "1"));
             assertEquals("m/a=1", tree());
         }
         update();
@@ -156,12 +162,12 @@ class MirrorTest {
     @Test
     void when_aChangeWasNotAcknowledged_then_theNextProcessKnowsOfIt() throws IOException {
         update("a", "1");
-        try (Mirror mirror = new Mirror(root, "shop/")) {
+        try (Mirror mirror = open("shop/")) {
             assertTrue(mirror.hasChanged());
             mirror.acknowledgeChange();
-            mirror.update(Records.of("a", "1"));
+            mirror.update(CLUSTER, Records.of("a", "1"));
             assertFalse(mirror.hasChanged());
-            mirror.update(Records.of());
+            mirror.update(CLUSTER, Records.of());
             assertTrue(mirror.hasChanged());
         }
     }
@@ -179,11 +185,11 @@ class MirrorTest {
 
     @Test
     void when_aDirectoryIsAnotherMirrors_then_itIsRefused() throws IOException {
-        try (Mirror first = new Mirror(root, "shop/")) {
-            first.update(Records.of("a", "1"));
+        try (Mirror first = open("shop/")) {
+            first.update(CLUSTER, Records.of("a", "1"));
             assertThrows(MirrorState.TakenException.class, this::update);
         }
-        assertThrows(MirrorState.TakenException.class, () -> new Mirror(root, "ml/"));
+        assertThrows(MirrorState.TakenException.class, () -> open("ml/"));
         assertEquals("m/a=1", tree());
     }
 }
