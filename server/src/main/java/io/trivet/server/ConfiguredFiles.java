@@ -3,6 +3,7 @@ package io.trivet.server;
 import io.trivet.server.auth.RootTokens;
 import io.trivet.server.auth.TokenFile;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.config.SecretFile;
 import io.trivet.server.failure.Refusal;
 import io.trivet.server.failure.Refusal.Reason;
 import io.trivet.server.tls.TlsException;
@@ -10,7 +11,6 @@ import io.trivet.server.tls.TlsFiles;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,17 +35,11 @@ public final class ConfiguredFiles {
                 String user = System.getProperty("user.name");
                 String reason = Disk.reason(e) + (e instanceof AccessDeniedException ? remedy(user, token) : "");
                 throw Reason.CONFIGURATION.because(
-                        "the user " + user + " cannot read the root token in " + shown(token) + ": " + reason, e);
+                        "the user " + user + " cannot read the root token in " + SecretFile.shown(token) + ": "
+                                + reason,
+                        e);
             }
         }
-    }
-
-    /** A path that leads nowhere may be the token itself, in the wrong setting. */
-    private static String shown(Path token) {
-        Path directory = token.getParent();
-        boolean isPath =
-                Files.exists(token) || (directory != null && token.getNameCount() > 1 && Files.exists(directory));
-        return isPath ? token.toString() : "the file that auth.root_token_file names";
     }
 
     /** Why this process could not start a node with the files as they are now; empty when it could. */

@@ -55,7 +55,6 @@ final class InitCommand extends ClusterCommand {
 
     @Override
     protected void run() throws ClusterException, ConfigException, InterruptedException, IOException {
-        endpoints.requireKnownCluster();
         JsonNode response = new ObjectMapper().readTree(awaitCluster().body());
         String cluster = Text.line(response.path("cluster_id").asText());
         if (wasPending && response.path("formed").asBoolean()) {

@@ -5,6 +5,7 @@ import io.trivet.server.cli.changes.ChangeCommands;
 import io.trivet.server.cli.follow.FollowCommands;
 import io.trivet.server.cli.migrate.MigrateCommand;
 import io.trivet.server.cli.options.CommandGroup;
+import io.trivet.server.cli.options.EmptyArguments;
 import io.trivet.server.cli.options.HelpRequest;
 import io.trivet.server.cli.process.Decoding;
 import io.trivet.server.cli.process.Launcher;
@@ -112,9 +113,10 @@ public final class Main extends CommandGroup {
             command.getErr().println(Journal.error("trivet: " + Failures.sentence(failure)));
             return Failures.exitCode(failure).code();
         });
-        commandLine.setParameterExceptionHandler((mistake, given) -> explain(mistake));
+        commandLine.setParameterExceptionHandler((mistake, given) -> Mistakes.explain(mistake));
         commandLine.setExecutionStrategy(parsed -> {
             HelpRequest.check(parsed);
+            EmptyArguments.check(parsed);
             Decoding.check(parsed, terminal.locale());
             return new CommandLine.RunLast().execute(parsed);
         });
@@ -186,38 +188,6 @@ public final class Main extends CommandGroup {
 
     private static CommandLine alone(Class<?> command, CommandFactory factory) {
         return new CommandLine(CommandSpec.create().name("trivet"), factory).addSubcommand(command);
-    }
-
-    /**
-     * Prints what is wrong with the command line. A command's full usage is omitted, as it would push the message off
-     * the screen.
-     */
-    private static int explain(CommandLine.ParameterException mistake) {
-        CommandLine command = mistake.getCommandLine();
-        for (CommandLine above = command.getParent(); above != null; above = above.getParent()) {
-            if (!above.getUnmatchedArguments().isEmpty()) { // the first mistake, as in: help put
-                return explain(new CommandLine.UnmatchedArgumentException(above, above.getUnmatchedArguments()));
-            }
-        }
-        PrintWriter err = command.getErr();
-        String unknown = command.getUnmatchedArguments().stream().findFirst().orElse("");
-        if (!command.getSubcommands().isEmpty()
-                && mistake instanceof CommandLine.UnmatchedArgumentException unmatched
-                && !unmatched.isUnknownOption()) {
-            err.println("there is no command '" + unmatched.getUnmatched().get(0) + "'");
-        } else if (mistake instanceof CommandLine.MissingParameterException && unknown.startsWith("-")) {
-            err.println("Unknown option: '" + unknown + "'; " + HelpRequest.DASH_ADVICE);
-        } else {
-            err.println(mistake.getMessage());
-        }
-        if (command.getParent() == null && !(mistake instanceof CommandLine.UnmatchedArgumentException)) {
-            command.usage(err);
-        } else {
-            CommandLine.UnmatchedArgumentException.printSuggestions(mistake, err);
-            err.println("See " + command.getCommandSpec().qualifiedName() + " --help");
-        }
-        err.flush();
-        return ExitCode.CONFIGURATION.code();
     }
 
     /**

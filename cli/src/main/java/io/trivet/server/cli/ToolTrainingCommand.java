@@ -1,10 +1,8 @@
 package io.trivet.server.cli;
 
 import io.trivet.server.cli.cluster.ClusterException;
-import io.trivet.server.cli.options.DefaultNodes;
 import io.trivet.server.cli.options.ToolCommand;
 import io.trivet.server.failure.ExitCode;
-import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -12,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Runs the common commands against the nodes of {@link TrainingCommand}, in a JVM of its own. That JVM's archive is for all commands
+ * Runs the common commands against a node of {@link TrainingCommand}, in a JVM of its own. That JVM's archive is for all commands
  * but a node. A JVM loads every archived class at its start, so a command belongs here only if it needs few classes of its own, or
  * scripts run it often.
  */
@@ -31,15 +29,14 @@ final class ToolTrainingCommand extends ToolCommand {
             "delete tools/a",
             "status");
 
-    @Parameters(arity = "1..*")
-    private List<URI> nodes = List.of();
+    @Parameters(paramLabel = "HOST:PORT")
+    private String node = "";
 
     @Option(names = "--tls")
     private List<String> tls = List.of();
 
     @Override
-    protected void run() throws ClusterException, DefaultNodes.AmbiguousException {
-        String node = DefaultNodes.among(nodes, "").getFirst().getAuthority();
+    protected void run() throws ClusterException {
         for (String command : COMMANDS) {
             run(command + " --endpoint " + node, List.of());
         }

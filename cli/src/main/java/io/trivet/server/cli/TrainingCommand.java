@@ -74,7 +74,7 @@ final class TrainingCommand implements Callable<Integer> {
                     .map(id -> URI.create("http://" + cluster.member(id).http()))
                     .toList();
             run(addresses, certificates.sockets());
-            trainTools(addresses, certificates.options());
+            trainTools(addresses.getFirst(), certificates.options());
         } finally {
             Disk.deleteTree(directory);
         }
@@ -97,7 +97,7 @@ final class TrainingCommand implements Callable<Integer> {
     }
 
     /** Runs {@link ToolTrainingCommand} through {@code bin/trivet}, which makes the other commands' archive from it. */
-    private static void trainTools(List<URI> addresses, List<String> tls)
+    private static void trainTools(URI node, List<String> tls)
             throws IOException, InterruptedException, ClusterException {
         String program = System.getenv("TRIVET_TRAINING");
         if (program == null) {
@@ -105,7 +105,7 @@ final class TrainingCommand implements Callable<Integer> {
         }
         ProcessBuilder command = new ProcessBuilder(program, ToolTrainingCommand.NAME);
         tls.forEach(option -> command.command().add("--tls=" + option));
-        addresses.subList(0, GUARDED).forEach(node -> command.command().add(node.toString()));
+        command.command().add(node.getAuthority());
         command.environment().keySet().removeIf(name -> name.startsWith("TRIVET_")); // such as the builder's own token
         command.environment().put("TRIVET_TRAINING", program);
         command.environment().put("TRIVET_BUILD", "never");

@@ -54,7 +54,7 @@ class ExitZeroTest {
     @Test
     void when_aValueIsTakenForAnOption_then_theMessageSaysSo() {
         Run run = run("put k -Vx9").fails(2);
-        assertTrue(run.err().startsWith("Unknown option: '-Vx9'; put -- before"), run.err());
+        assertTrue(run.err().startsWith("an argument is taken for an unknown option; put -- before"), run.err());
     }
 
     @ParameterizedTest

@@ -21,6 +21,19 @@ public record LocalEndpoints(
         @Nullable Path certificate,
         List<Path> authorities,
         @Nullable Path rootTokenFile) {
+    /**
+     * Reads a configuration, which need not have a node_id.
+     *
+     * @return null if it names no address for clients: any program may be listening on the default one
+     * @throws ConfigException when the file cannot be read, or has an error
+     */
+    public static @Nullable LocalEndpoints read(Path file) throws ConfigException {
+        Values values = new Values();
+        new ConfigFile(file, values).read();
+        values.problems.throwIfAny(file.toString());
+        return values.memberLines() != null || values.isSet(Settings.HTTP_LISTEN) ? of(values) : null;
+    }
+
     static LocalEndpoints of(Values values) {
         Path certificate = values.require(Settings.HTTP_CERTIFICATE);
         boolean hasTls = !certificate.equals(ValueType.NONE);

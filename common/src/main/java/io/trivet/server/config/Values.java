@@ -1,5 +1,6 @@
 package io.trivet.server.config;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * ones have their default.
  */
 final class Values {
+    private static final List<Setting<?>> SECRET_FILES =
+            List.of(Settings.ROOT_TOKEN_FILE, Settings.HTTP_KEY, Settings.RAFT_KEY);
+
     /** What is wrong with these values, and with the file and the overrides that they come from. */
     final ConfigErrors problems = new ConfigErrors();
 
@@ -85,7 +89,11 @@ final class Values {
         for (Setting<?> setting : Settings.all()) {
             String text = text(setting);
             if (text != null && isChanged(setting)) {
-                changes.put(setting, setting.type().shown(text));
+                changes.put(
+                        setting,
+                        SECRET_FILES.contains(setting)
+                                ? SecretFile.shown(Path.of(text))
+                                : setting.type().shown(text));
             }
         }
         return changes;

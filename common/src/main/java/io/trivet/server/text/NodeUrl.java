@@ -30,4 +30,9 @@ public final class NodeUrl {
         String scheme = "https".equalsIgnoreCase(form.group(1)) ? "https://" : "http://";
         return URI.create(scheme + form.group(2) + (port < 0 ? "" : ":" + port));
     }
+
+    /** The text for a message, without a login or a query, which may be an attempt to pass a secret. */
+    public static String shown(String text) {
+        return text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)([?#]).*", "$1***");
+    }
 }

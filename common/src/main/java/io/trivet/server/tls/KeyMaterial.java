@@ -44,7 +44,9 @@ public record KeyMaterial(
      */
     public static KeyMaterial read(@Nullable Path certificate, @Nullable Path key, @Nullable Path authorities)
             throws TlsException {
-        return new KeyMaterial(readIfAny(certificate), readIfAny(key), readIfAny(authorities));
+        // The key is read first: one text with both may have been given in place of their files.
+        PemFile secret = key == null ? null : PemFile.readSecret(key);
+        return new KeyMaterial(readIfAny(certificate), secret, readIfAny(authorities));
     }
 
     private static @Nullable PemFile readIfAny(@Nullable Path path) throws TlsException {

@@ -1,10 +1,12 @@
 package io.trivet.server.tls;
 
+import io.trivet.server.config.SecretFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,6 +40,15 @@ record PemFile(Path path, String text) {
     private record Block(String type, byte[] content) {}
 
     static PemFile read(Path path) throws TlsException {
+        return read(path, path.toString());
+    }
+
+    /** Reads a file with a private key. */
+    static PemFile readSecret(Path path) throws TlsException {
+        return read(path, SecretFile.shown(path));
+    }
+
+    private static PemFile read(Path path, String name) throws TlsException {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
@@ -46,11 +57,12 @@ record PemFile(Path path, String text) {
             // The blocks are ASCII, which UTF-16 pads with zeros. The text around them may be in any encoding.
             return new PemFile(path, new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
         } catch (NoSuchFileException e) {
-            throw new TlsException("there is no file " + path, e);
+            throw new TlsException("there is no file " + name, null);
         } catch (AccessDeniedException e) {
-            throw new TlsException("this user may not read " + path, e);
+            throw new TlsException("this user may not read " + name, null);
         } catch (IOException e) {
-            throw new TlsException(path + " cannot be read: " + e.getMessage(), e);
+            String reason = e instanceof FileSystemException failure ? failure.getReason() : e.getMessage();
+            throw new TlsException(name + " cannot be read: " + reason, null);
         }
     }
 

@@ -2,6 +2,7 @@ package io.trivet.server.archive.age;
 
 import com.exceptionfactory.jagged.RecipientStanzaReader;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
+import io.trivet.server.config.SecretFile;
 import io.trivet.server.config.TextFile;
 import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
@@ -42,7 +43,8 @@ public final class Identities {
             } else if (name.startsWith(KeyText.PUBLIC) && !name.contains(".") && !Files.exists(file)) {
                 throw new IllegalArgumentException("the identity is a public key; give the file with its private key");
             }
-            String subject = name.equals("-") ? "the identity on standard input" : "the identity file " + name;
+            String subject =
+                    name.equals("-") ? "the identity on standard input" : "the identity file " + SecretFile.shown(file);
             keys.addAll(parse(text(file, standardInput, subject), subject));
         }
         return new Identities(List.copyOf(keys));

@@ -2,6 +2,7 @@ package io.trivet.server.archive.bucket;
 
 import static io.trivet.server.archive.bucket.BucketException.refused;
 
+import io.trivet.server.config.SecretFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,9 @@ record CredentialSource(String name, AwsCredentialsProvider provider) {
         } else if (options.variable("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY") != null) {
             return new CredentialSource("the environment", environment(options));
         } else if (tokenFile != null) {
+            Path file = Path.of(tokenFile);
             return new CredentialSource(
-                    "the web identity in " + tokenFile, webIdentity(options, Path.of(tokenFile), tokenService.get()));
+                    "the web identity in " + SecretFile.shown(file), webIdentity(options, file, tokenService.get()));
         }
         return new CredentialSource(
                 "the profile " + options.profileName() + " in " + options.credentialsFile(),

@@ -2,6 +2,7 @@ package io.trivet.server.archive.bucket;
 
 import static io.trivet.server.archive.bucket.BucketException.refused;
 
+import io.trivet.server.config.SecretFile;
 import io.trivet.server.config.TextFile;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
@@ -183,7 +184,7 @@ public record S3Options(
             }
             return TextFile.read(file);
         } catch (IOException e) {
-            throw refused("cannot read " + file + ": " + Disk.reason(e));
+            throw refused("cannot read " + SecretFile.shown(file) + ": " + Disk.reason(e));
         }
     }
 

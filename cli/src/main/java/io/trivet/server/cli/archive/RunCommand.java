@@ -9,7 +9,6 @@ import io.trivet.server.archive.run.ArchiverPolicy;
 import io.trivet.server.archive.run.Member;
 import io.trivet.server.archive.run.NodeMember;
 import io.trivet.server.cli.options.ClusterCommand;
-import io.trivet.server.cli.options.Endpoints;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.systemd.Journal;
 import io.trivet.server.config.ConfigException;
@@ -84,9 +83,7 @@ final class RunCommand extends ClusterCommand {
         }
         Bucket bucket = target.create();
         Archiver.requireAccess(bucket);
-        endpoints.requireKnownCluster();
-        Path parent = Endpoints.given(temporary);
-        WorkDirectory work = WorkDirectory.create(parent == null ? WorkDirectory.defaultParent() : parent);
+        WorkDirectory work = WorkDirectory.create(temporary == null ? WorkDirectory.defaultParent() : temporary);
         Archiver archiver = new Archiver(members, bucket, work, policy);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(archiver, work), "trivet-stop"));
         archiver.start().join(); // runs until a signal arrives

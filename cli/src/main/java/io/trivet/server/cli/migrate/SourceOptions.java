@@ -2,6 +2,7 @@ package io.trivet.server.cli.migrate;
 
 import io.trivet.etcd.AuthenticateRequest;
 import io.trivet.server.cli.options.Endpoints;
+import io.trivet.server.config.SecretFile;
 import io.trivet.server.config.TextFile;
 import io.trivet.server.migrate.Peer;
 import io.trivet.server.text.NodeUrl;
@@ -102,7 +103,7 @@ final class SourceOptions {
         } catch (IllegalArgumentException e) {
             // Reported below, with etcd's port in the example.
         }
-        throw wrong("--from has '" + url + "': a member is written like https://10.0.0.1:2379");
+        throw wrong("--from has '" + NodeUrl.shown(url) + "': a member is written like https://10.0.0.1:2379");
     }
 
     private @Nullable AuthenticateRequest login() {
@@ -128,7 +129,7 @@ final class SourceOptions {
         try {
             return TextFile.read(file).lines().findFirst().orElse("");
         } catch (IOException e) {
-            throw wrong("cannot read the password in " + file + ": " + Disk.reason(e));
+            throw wrong("cannot read the password in " + SecretFile.shown(file) + ": " + Disk.reason(e));
         }
     }
 

@@ -2,16 +2,17 @@ package io.trivet.server.cli.options;
 
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetClientBuilder;
-import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
+import io.trivet.client.http.BearerToken;
 import io.trivet.client.http.Call;
 import io.trivet.client.http.CallResult;
 import io.trivet.client.http.SystemClock;
 import io.trivet.client.http.Transport;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NodeConfig.Secret;
+import io.trivet.server.config.SecretFile;
 import io.trivet.server.text.NodeUrl;
-import io.trivet.server.text.Text;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
 import io.trivet.statemachine.disk.Disk;
@@ -21,22 +22,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The nodes that a command connects to. It tries them in order until one responds. */
+/**
+ * The nodes that a command connects to, and its credentials for them. It tries them in order until one responds. The user or a
+ * configuration has named each: any program may be listening on a default port.
+ */
 public final class Endpoints {
-    private static final String VARIABLE = "TRIVET_ENDPOINT";
-    private static final String DEFAULT = "127.0.0.1:8001,127.0.0.1:8002,127.0.0.1:8003,127.0.0.1:8080";
-
     /** A timeout that allows for an election. */
     public static final Duration ELECTION = Duration.ofSeconds(30);
 
@@ -48,28 +50,22 @@ public final class Endpoints {
 
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+");
 
-    private final @Nullable String variable;
-    private final @Nullable Path defaultConfig = given(Path.of(System.getenv().getOrDefault("TRIVET_CONFIG", "")));
-    private final InstalledNode installed;
-    private final String defaults;
-    private volatile boolean isNoticeDue = true;
+    private final Map<String, String> environment;
+    private final @Nullable Path installedConfig;
 
-    /** The default ports that belong to one cluster; null until they are needed. */
-    private @Nullable List<URI> found;
+    /** What {@link #configFile} describes; null until that was read. */
+    private @Nullable InstalledNode described;
 
-    /** The configuration that goes with endpoints that the user has chosen; null until it is needed. */
-    private @Nullable InstalledNode chosen;
-
-    /** Null until a token was read. */
-    private @Nullable FileToken fileToken;
+    /** Null until it is needed. */
+    private @Nullable Supplier<String> tokens;
 
     @Option(
             names = "--endpoint",
             paramLabel = "HOST:PORT",
             description = {
                 "a node to connect to, with https:// for TLS; may be repeated",
-                "The default is the members in --config, or else the nodes in the environment variable " + VARIABLE
-                        + " (separated by commas or spaces), or else the members in the file TRIVET_CONFIG or in a package's /etc/trivet/trivet.yaml, or else the one cluster on 127.0.0.1, ports 8001 to 8003 and 8080."
+                "The default is the members in --config, or else the nodes in TRIVET_ENDPOINT (separated by commas or spaces), or else the members in"
+                        + " the file TRIVET_CONFIG, in a package's /etc/trivet/trivet.yaml, or of a running bin/cluster."
             })
     private List<String> given = List.of();
 
@@ -83,7 +79,6 @@ public final class Endpoints {
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            defaultValue = "${env:TRIVET_CA}",
             description =
                     "for https://: the CA of the nodes, in PEM; or TRIVET_CA, or else the configuration's, or else the JVM's trust store")
     private @Nullable Path authorities;
@@ -91,22 +86,17 @@ public final class Endpoints {
     @Option(
             names = "--cert",
             paramLabel = "FILE",
-            defaultValue = "${env:TRIVET_CERT}",
             description = "your client certificate, in PEM, for mutual TLS; or TRIVET_CERT")
     private @Nullable Path certificate;
 
-    @Option(
-            names = "--key",
-            paramLabel = "FILE",
-            defaultValue = "${env:TRIVET_KEY}",
-            description = "the private key of that certificate; or TRIVET_KEY")
+    @Option(names = "--key", paramLabel = "FILE", description = "the private key of that certificate; or TRIVET_KEY")
     private @Nullable Path key;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            defaultValue = "${env:TRIVET_TOKEN_FILE}",
-            description = "a file with your token, if the nodes require one; or TRIVET_TOKEN_FILE")
+            description =
+                    "a file with your token, if the nodes require one; or TRIVET_TOKEN_FILE, or the token itself in TRIVET_TOKEN")
     private @Nullable Path tokenFile;
 
     @Spec(Spec.Target.MIXEE)
@@ -114,18 +104,39 @@ public final class Endpoints {
     private CommandSpec spec;
 
     public Endpoints() {
-        this(System.getenv(VARIABLE), System.getProperty("trivet.config"), DEFAULT);
+        this(System.getenv(), InstalledNode.configuration());
     }
 
-    /**
-     * @param variable the value of the environment variable
-     * @param installed the configuration of the node that was installed with this program, if any
-     * @param defaults the nodes to use if there is neither
-     */
-    Endpoints(@Nullable String variable, @Nullable String installed, String defaults) {
-        this.defaults = defaults;
-        this.variable = variable == null || variable.isBlank() ? null : variable;
-        this.installed = new InstalledNode(installed == null ? null : Path.of(installed), this::warn);
+    /** @param installedConfig the configuration that goes with this program, if any */
+    Endpoints(Map<String, String> environment, @Nullable Path installedConfig) {
+        this.environment = environment;
+        this.installedConfig = installedConfig;
+    }
+
+    /** Returns null if it is not set. An empty one is refused, as the default may be another cluster, or the root token. */
+    private @Nullable String variable(String name) {
+        String value = environment.get(name);
+        if (value != null && value.isEmpty()) {
+            throw misuse(name + " is empty; give it a value, or unset it");
+        }
+        return value;
+    }
+
+    private @Nullable Path orVariable(@Nullable Path option, String name) {
+        String value = option == null ? variable(name) : null;
+        return value == null ? option : Path.of(value);
+    }
+
+    private @Nullable Path authorities() {
+        return orVariable(authorities, "TRIVET_CA");
+    }
+
+    private @Nullable Path certificate() {
+        return orVariable(certificate, "TRIVET_CERT");
+    }
+
+    private ParameterException misuse(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 
     private void warn(String message) {
@@ -141,95 +152,55 @@ public final class Endpoints {
     /**
      * The nodes to try, in order; at least one.
      *
-     * @throws CommandLine.ParameterException when one is not the address of a node, or the default ports have several clusters
+     * @throws ParameterException when one is not the address of a node, or nothing names any
      * @throws ConfigException when the configuration cannot be read
      */
     public List<URI> all() throws ConfigException {
         if (!given.isEmpty()) {
             return parse("--endpoint", String.join(",", given));
-        } else if (config != null) {
-            return membersIn(config);
-        } else if (variable != null) {
-            return parse(VARIABLE, variable);
-        } else if (defaultConfig != null) {
-            return membersIn(defaultConfig);
-        } else if (installed.isConfigured()) {
-            List<URI> members =
-                    installed.endpoints().stream().map(NodeUrl::parse).toList();
-            noticeOtherNode(members);
-            return members;
         }
-        List<URI> running = onDefaultPorts();
-        return running.isEmpty() ? parse("the default", defaults) : running; // so that the failure names them all
-    }
-
-    private static List<URI> membersIn(Path file) throws ConfigException {
-        return ConfigLoader.endpoints(file).stream().map(NodeUrl::parse).toList();
-    }
-
-    /**
-     * For a command that waits for its nodes: whatever starts on the default ports later need not be one cluster.
-     *
-     * @throws TrivetException when the default ports are the endpoints, and nothing listens there
-     */
-    public void requireKnownCluster() {
-        if (!areChosen() && !installed.isConfigured() && onDefaultPorts().isEmpty()) {
-            throw new TrivetException(
-                    "no node responds at " + defaults + "; start the cluster first, or name it with --endpoint");
+        String listed = config == null ? variable("TRIVET_ENDPOINT") : null;
+        if (listed != null) {
+            return parse("TRIVET_ENDPOINT", listed);
         }
-    }
-
-    private synchronized List<URI> onDefaultPorts() {
+        Path file = configFile();
+        InstalledNode found = configuredNode();
         if (found == null) {
-            try {
-                found = DefaultNodes.among(parse("the default", defaults), token());
-            } catch (DefaultNodes.AmbiguousException e) {
-                throw new CommandLine.ParameterException(spec.commandLine(), Text.line(String.valueOf(e.getMessage())));
-            }
+            throw misuse((file == null ? "no node is named" : file + " has neither members nor http.listen")
+                    + "; name one as in --endpoint 127.0.0.1:8080, or set TRIVET_ENDPOINT or TRIVET_CONFIG");
         }
-        return found;
-    }
-
-    /** Prints once which cluster is used, if the user may have meant another. */
-    private void noticeOtherNode(List<URI> members) {
-        if (isNoticeDue) {
-            isNoticeDue = false;
-            OtherNode.find(parse("the default", defaults), members)
-                    .ifPresent(other -> warn("using the installed cluster at " + members.get(0) + " ("
-                            + installed.file() + "), not the node at " + other.getAuthority()
-                            + "; choose with --endpoint or " + VARIABLE));
-        }
-    }
-
-    /** Leaves the default ports alone, for a command that sends no request. */
-    public synchronized void omitSearch() {
-        isNoticeDue = false;
-        found = List.of();
+        return areChosen()
+                ? ConfigLoader.endpoints(found.file()).stream()
+                        .map(NodeUrl::parse)
+                        .toList()
+                : found.endpoints();
     }
 
     /** Whether the command line or the environment names the nodes. */
     private boolean areChosen() {
-        return areGiven() || variable != null || defaultConfig != null;
+        return areGiven() || variable("TRIVET_ENDPOINT") != null || variable("TRIVET_CONFIG") != null;
     }
 
-    private boolean areOfInstalledNode() {
-        return !areChosen() && installed.isConfigured();
+    private @Nullable Path configFile() {
+        Path chosen = orVariable(config, "TRIVET_CONFIG");
+        return chosen != null ? chosen : installedConfig;
+    }
+
+    private synchronized @Nullable InstalledNode configuredNode() throws ConfigException {
+        Path file = configFile();
+        if (described == null && file != null) {
+            described = InstalledNode.read(file);
+        }
+        return described;
     }
 
     /** The node whose CA and root token are the defaults. Null unless its configuration lists all endpoints: no other server gets its token. */
-    private synchronized @Nullable InstalledNode configured() {
-        if (!areChosen()) {
-            return installed; // without members, it has neither
-        }
-        if (chosen == null) {
-            Path file = config != null ? config : defaultConfig != null ? defaultConfig : installed.file();
-            // A copy of a server's configuration names files that this machine lacks.
-            chosen = new InstalledNode(file, message -> {});
-        }
+    private @Nullable InstalledNode listingNode() {
         try {
-            return chosen.isConfigured() && chosen.lists(all()) ? chosen : null;
-        } catch (ConfigException e) {
-            throw new CommandLine.ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            InstalledNode found = configuredNode();
+            return found != null && found.endpoints().containsAll(all()) ? found : null;
+        } catch (ConfigException e) { // endpoints that the user has named work without it
+            return null;
         }
     }
 
@@ -237,7 +208,7 @@ public final class Endpoints {
      * Returns a client that tries these nodes in order.
      *
      * @param timeout how long a call may take, including retries
-     * @throws CommandLine.ParameterException when a file named in the options cannot be used
+     * @throws ParameterException when a file named in the options cannot be used
      */
     public TrivetClient connect(Duration timeout) throws ConfigException {
         return client(all()).failFast().timeout(timeout).build();
@@ -258,12 +229,8 @@ public final class Endpoints {
      * call.
      */
     public CompletableFuture<CallResult> get(URI node, String path, Duration timeout) {
-        return get(node, tls(), token(), path, timeout);
-    }
-
-    static CompletableFuture<CallResult> get(
-            URI node, @Nullable SSLContext tls, String token, String path, Duration timeout) {
-        Transport transport = new Transport(List.of(node), tls, timeout, () -> token, false, true, new SystemClock());
+        String token = token();
+        Transport transport = new Transport(List.of(node), tls(), timeout, () -> token, false, true, new SystemClock());
         CompletableFuture<CallResult> response = transport.send(new Call(Call.Kind.READ, "GET", path, timeout)
                 .preparedIn(timeout)
                 .withoutTimeoutParameter());
@@ -300,7 +267,7 @@ public final class Endpoints {
 
     /** The configuration file that supplies the endpoints, or null. */
     public @Nullable Path config() {
-        return areOfInstalledNode() ? installed.file() : config;
+        return areChosen() ? config : installedConfig;
     }
 
     /** The token that its file has now. Empty if there is none. */
@@ -308,24 +275,36 @@ public final class Endpoints {
         return tokens().get();
     }
 
-    /**
-     * Supplies the token for each request, and follows the rotations of its file. A client certificate may be a login, which the root token
-     * must not replace.
-     */
+    /** Supplies the token for each request, and follows the rotations of its file. */
     public synchronized Supplier<String> tokens() {
-        Path file = given(tokenFile);
-        if (file == null && given(certificate) == null) {
-            InstalledNode node = configured();
+        if (tokens == null) {
+            tokens = findToken();
+        }
+        return tokens;
+    }
+
+    /** The root token is for a user who has offered no other login. A client certificate may be one. */
+    private Supplier<String> findToken() {
+        Path file = orVariable(tokenFile, "TRIVET_TOKEN_FILE");
+        String text = tokenFile == null ? variable("TRIVET_TOKEN") : null;
+        if (text != null) {
+            if (file != null) {
+                throw misuse("TRIVET_TOKEN and TRIVET_TOKEN_FILE are both set; unset one, or give --token-file");
+            } else if (!Secret.isToken(text.strip())) {
+                throw misuse("TRIVET_TOKEN must have one token, " + Secret.FORM + ", and no placeholder such as null");
+            }
+            return BearerToken.fixed(text);
+        } else if (file == null && !hasCertificate()) {
+            InstalledNode node = listingNode();
             file = node == null ? null : node.rootTokenFile();
         }
+        if (file == null) {
+            return () -> "";
+        }
         try {
-            if (file != null && fileToken == null) {
-                fileToken = new FileToken(file);
-            }
-            return fileToken == null ? () -> "" : fileToken;
+            return new FileToken(file);
         } catch (IOException e) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "cannot read the token in " + file + ": " + Disk.reason(e), e);
+            throw misuse("cannot read the token in " + SecretFile.shown(file) + ": " + Disk.reason(e));
         }
     }
 
@@ -340,30 +319,31 @@ public final class Endpoints {
     }
 
     private @Nullable Path installedAuthorities() {
-        InstalledNode node = given(authorities) == null ? configured() : null;
-        return node == null ? null : node.authorities();
+        InstalledNode node = authorities() == null ? listingNode() : null;
+        // A copy of a server's configuration names files that this machine lacks.
+        return node == null ? null : node.authorities(areChosen() ? _ -> {} : this::warn);
     }
 
     /** The TLS context for another server. Each non-null file replaces the one in these options. */
     public @Nullable SSLContext tls(
             @Nullable Path otherAuthorities, @Nullable Path otherCertificate, @Nullable Path otherKey) {
-        Path trusted = otherAuthorities != null ? otherAuthorities : given(authorities);
-        Path own = otherCertificate != null ? otherCertificate : given(certificate);
-        Path ownKey = otherKey != null ? otherKey : given(key);
+        Path trusted = otherAuthorities != null ? otherAuthorities : authorities();
+        Path own = otherCertificate != null ? otherCertificate : certificate();
+        Path ownKey = otherKey != null ? otherKey : orVariable(key, "TRIVET_KEY");
         if ((own == null) != (ownKey == null)) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--cert and --key go together");
+            throw misuse("--cert and --key go together");
         }
         return context(trusted, own, ownKey);
     }
 
     /** Whether these options name a client certificate. */
     public boolean hasCertificate() {
-        return given(certificate) != null;
+        return certificate() != null;
     }
 
     /** The TLS context without the client certificate. A non-null file replaces the CAs in these options. */
     public @Nullable SSLContext anonymousTls(@Nullable Path otherAuthorities) {
-        return context(otherAuthorities != null ? otherAuthorities : given(authorities), null, null);
+        return context(otherAuthorities != null ? otherAuthorities : authorities(), null, null);
     }
 
     private @Nullable SSLContext context(@Nullable Path trusted, @Nullable Path own, @Nullable Path ownKey) {
@@ -372,7 +352,7 @@ public final class Endpoints {
                     ? null
                     : KeyMaterial.read(own, ownKey, trusted).context();
         } catch (TlsException e) {
-            throw new CommandLine.ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw misuse(String.valueOf(e.getMessage()));
         }
     }
 
@@ -387,9 +367,11 @@ public final class Endpoints {
             try {
                 endpoints.add(NodeUrl.parse(text));
             } catch (IllegalArgumentException e) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), source + " has '" + text + "': " + e.getMessage());
+                throw misuse(source + " has '" + NodeUrl.shown(text) + "': " + e.getMessage());
             }
+        }
+        if (endpoints.isEmpty()) {
+            throw misuse(source + " has only separators, perhaps because variables are not set");
         }
         return endpoints;
     }

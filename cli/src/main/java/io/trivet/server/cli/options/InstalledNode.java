@@ -1,11 +1,12 @@
 package io.trivet.server.cli.options;
 
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.Installation;
 import io.trivet.server.config.LocalEndpoints;
 import io.trivet.server.text.NodeUrl;
 import io.trivet.server.tls.KeyMaterial;
 import io.trivet.server.tls.TlsException;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,83 +14,65 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node as its configuration describes it, such as the one that a package has installed with this program. The file is read when it is
- * first needed. Thread-safe.
- */
-final class InstalledNode {
-    private final @Nullable Path file;
-    private final Consumer<String> warnings;
-    private boolean isRead;
-    private @Nullable LocalEndpoints local;
+/** A node as its configuration describes it, such as the one that was installed with this program. */
+record InstalledNode(Path file, LocalEndpoints local) {
+    private static final List<String> OF_CHECKOUT = List.of("node1", "node2", "node3");
 
-    /** @param file its configuration; null without such a node */
-    InstalledNode(@Nullable Path file, Consumer<String> warnings) {
-        this.file = file;
-        this.warnings = warnings;
+    /** Returns null if the configuration names no address for clients. */
+    static @Nullable InstalledNode read(Path file) throws ConfigException {
+        LocalEndpoints local = LocalEndpoints.read(file);
+        return local == null ? null : new InstalledNode(file, local);
     }
 
-    @Nullable Path file() {
-        return file;
+    /** The configuration that goes with this program: the package's, or that of a node which {@code bin/cluster} runs. Null if there is none. */
+    static @Nullable Path configuration() {
+        String ofPackage = System.getProperty("trivet.config");
+        return ofPackage != null ? Path.of(ofPackage) : runningIn(Path.of(Installation.file("")));
     }
 
-    /** Whether the configuration can be read, and lists members. */
-    boolean isConfigured() {
-        return !endpoints().isEmpty();
+    static @Nullable Path runningIn(Path checkout) {
+        return OF_CHECKOUT.stream()
+                .filter(node -> runs(checkout.resolve("data/run/" + node + ".pid")))
+                .map(node -> checkout.resolve("conf/" + node + ".yaml"))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static boolean runs(Path pidFile) {
+        try {
+            return ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()))
+                    .isPresent();
+        } catch (IOException | NumberFormatException e) {
+            return false;
+        }
     }
 
     /** The URLs of the members, this node's first. */
-    List<String> endpoints() {
-        LocalEndpoints found = local();
-        return found == null ? List.of() : found.urls();
+    List<URI> endpoints() {
+        return local.urls().stream().map(NodeUrl::parse).toList();
     }
 
     /**
      * The CA file in the node's configuration that issued its certificate. Null if there is none: the JVM's trust store
      * may have the issuer.
      */
-    @Nullable Path authorities() {
-        LocalEndpoints found = local();
-        return found == null
-                ? null
-                : found.authorities().stream()
-                        .filter(ca -> hasIssued(ca, found.certificate()))
-                        .findFirst()
-                        .orElse(null);
+    @Nullable Path authorities(Consumer<String> warnings) {
+        for (Path ca : local.authorities()) {
+            try {
+                if (local.certificate() != null
+                        && KeyMaterial.read(local.certificate(), null, ca).hasIssuer()) {
+                    return ca;
+                }
+            } catch (TlsException e) {
+                warnings.accept(e.getMessage() + "; name the CA with --ca or TRIVET_CA");
+            }
+        }
+        return null;
     }
 
     /** The file with the node's root token. Null if there is none, or this user may not read it. */
     @Nullable Path rootTokenFile() {
-        LocalEndpoints found = local();
-        Path token = found == null ? null : found.rootTokenFile();
+        Path token = local.rootTokenFile();
         return token != null && Files.isReadable(token) ? token : null;
-    }
-
-    /** Whether each of these URLs is a member's. */
-    boolean lists(List<URI> nodes) {
-        return endpoints().stream().map(NodeUrl::parse).toList().containsAll(nodes);
-    }
-
-    private boolean hasIssued(Path ca, @Nullable Path certificate) {
-        try {
-            return certificate != null
-                    && KeyMaterial.read(certificate, null, ca).hasIssuer();
-        } catch (TlsException e) {
-            warnings.accept(e.getMessage() + "; name the CA with --ca or TRIVET_CA");
-            return false;
-        }
-    }
-
-    private synchronized @Nullable LocalEndpoints local() {
-        if (!isRead && file != null) {
-            isRead = true;
-            try {
-                local = ConfigLoader.local(file);
-            } catch (ConfigException e) {
-                warnings.accept(
-                        "trying the default ports, unless you set TRIVET_ENDPOINT, because of " + e.getMessage());
-            }
-        }
-        return local;
     }
 }

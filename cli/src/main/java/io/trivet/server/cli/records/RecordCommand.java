@@ -59,13 +59,17 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
      */
     protected abstract ExitCode run(TrivetClient client) throws Exception;
 
+    /** Connects, and does the work. A command that can do without the cluster overrides this. */
+    protected ExitCode run() throws Exception {
+        try (TrivetClient client = endpoints.connect(timeout)) {
+            return run(client);
+        }
+    }
+
     @Override
     public final Integer call() throws BackupException, ConfigException {
-        if (!usesCluster()) {
-            endpoints.omitSearch();
-        }
-        try (TrivetClient client = endpoints.connect(timeout)) {
-            result = run(client);
+        try {
+            result = run();
             terminal.out().flush();
             return number(result);
         } catch (BackupException | ConfigException | CommandLine.ParameterException e) {
@@ -95,11 +99,6 @@ public abstract class RecordCommand extends BaseCommand implements Callable<Inte
     /** The exit code after the reader has closed the pipe. */
     protected ExitCode readerHasLeft() {
         return result;
-    }
-
-    /** Whether the command sends any request. */
-    protected boolean usesCluster() {
-        return true;
     }
 
     /** The process's exit code for a result. */

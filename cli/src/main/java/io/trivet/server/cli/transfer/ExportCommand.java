@@ -71,16 +71,11 @@ public final class ExportCommand extends RecordCommand {
     }
 
     @Override
-    protected ExitCode run(TrivetClient client) throws IOException, BackupException {
+    protected ExitCode run() throws Exception {
         if (temporary != null && backup == null) {
             throw misuse("--tmp goes with --backup");
         }
-        return backup == null ? fromCluster(client) : fromBackup(backup);
-    }
-
-    @Override
-    protected boolean usesCluster() {
-        return backup == null;
+        return backup == null ? super.run() : fromBackup(backup);
     }
 
     @Override
@@ -89,7 +84,8 @@ public final class ExportCommand extends RecordCommand {
         return ExitCode.STORAGE;
     }
 
-    private ExitCode fromCluster(TrivetClient client) throws IOException {
+    @Override
+    protected ExitCode run(TrivetClient client) throws IOException {
         long count = 0;
         boolean hasBegun = false;
         try {

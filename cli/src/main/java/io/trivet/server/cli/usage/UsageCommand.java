@@ -72,7 +72,7 @@ public final class UsageCommand extends RecordCommand {
     }
 
     @Override
-    protected ExitCode run(TrivetClient client) throws IOException, BackupException {
+    protected ExitCode run() throws Exception {
         if (depth < 0 || depth > UsageQuery.MAX_DEPTH) {
             throw misuse("--depth is from 0 to " + UsageQuery.MAX_DEPTH);
         } else if (limit < 1 || limit > UsageQuery.MAX_LIMIT) {
@@ -82,13 +82,17 @@ public final class UsageCommand extends RecordCommand {
         } else if (isStale && backup != null) {
             throw misuse("--stale does not go with --backup");
         }
-        show(backup == null ? fromCluster(client) : fromBackup(backup));
+        if (backup == null) {
+            return super.run();
+        }
+        show(fromBackup(backup));
         return ExitCode.OK;
     }
 
     @Override
-    protected boolean usesCluster() {
-        return backup == null;
+    protected ExitCode run(TrivetClient client) throws IOException {
+        show(fromCluster(client));
+        return ExitCode.OK;
     }
 
     private void show(UsageReport report) throws IOException {

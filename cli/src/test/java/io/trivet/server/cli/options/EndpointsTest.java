@@ -21,7 +21,9 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +36,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
 
 class EndpointsTest {
-    private static final String DEFAULT = "127.0.0.1:" + FreePorts.one();
-
     @TempDir
     private Path folder;
 
@@ -44,25 +44,30 @@ class EndpointsTest {
         @Mixin
         private final Endpoints endpoints;
 
-        Asking(String variable) {
-            endpoints = new Endpoints(variable, null, DEFAULT);
+        Asking(Endpoints endpoints) {
+            this.endpoints = endpoints;
         }
     }
 
-    private static List<String> endpoints(String variable, String... arguments) throws ConfigException {
-        Asking command = new Asking(variable);
+    private static Endpoints parsed(Map<String, String> environment, String... arguments) {
+        Asking command = new Asking(new Endpoints(environment, null));
         new CommandLine(command).parseArgs(arguments);
-        return command.endpoints.all().stream().map(URI::toString).toList();
+        return command.endpoints;
+    }
+
+    private static List<String> endpoints(String variable, String... arguments) throws ConfigException {
+        return parsed(variable == null ? Map.of() : Map.of("TRIVET_ENDPOINT", variable), arguments).all().stream()
+                .map(URI::toString)
+                .toList();
     }
 
     /** Without --ca, what the JDK trusts is trusted. */
     @Test
     void when_anHttpsNodeIsAskedWithoutFilesForTls_then_aConnectionIsTried() {
-        Asking command = new Asking(null);
-        new CommandLine(command).parseArgs();
+        Endpoints endpoints = parsed(Map.of());
         URI nobody = URI.create("https://127.0.0.1:" + FreePorts.one());
         CallResult answer =
-                command.endpoints.get(nobody, "/readyz", Duration.ofMinutes(1)).join();
+                endpoints.get(nobody, "/readyz", Duration.ofMinutes(1)).join();
         assertInstanceOf(ConnectException.class, answer.cause());
     }
 
@@ -71,9 +76,8 @@ class EndpointsTest {
     @Tag("gate")
     void when_theOnlyNodeIsSlowToShakeHands_then_theConnectionStaysOpen() throws IOException, ConfigException {
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Asking command = new Asking("https://127.0.0.1:" + node.getLocalPort());
-            new CommandLine(command).parseArgs();
-            try (TrivetClient client = command.endpoints.connect()) {
+            Endpoints endpoints = parsed(Map.of(), "--endpoint=https://127.0.0.1:" + node.getLocalPort());
+            try (TrivetClient client = endpoints.connect()) {
                 client.async().get("key", options -> {});
                 try (Socket connection = node.accept()) {
                     connection.setSoTimeout(3_000);
@@ -128,8 +132,26 @@ class EndpointsTest {
                 endpoints("v:1", "--config", config, "--endpoint", "c:1", "--endpoint", "d:1"));
         assertEquals(List.of("http://a:2", "http://[::1]:2"), endpoints("v:1", "--config", config));
         assertEquals(List.of("http://v:1", "http://w:1", "http://x:1"), endpoints(" v:1, w:1\thttp://x:1 "));
-        assertEquals(List.of("http://" + DEFAULT), endpoints(""));
-        assertEquals(List.of("http://" + DEFAULT), endpoints(null));
+        assertThrows(ParameterException.class, () -> endpoints(","));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ENDPOINT", "CONFIG", "CA", "CERT", "KEY", "TOKEN", "TOKEN_FILE"})
+    void when_aVariableIsEmpty_then_itIsRefused(String name) {
+        Map<String, String> environment = new HashMap<>(Map.of("TRIVET_ENDPOINT", "a:1"));
+        environment.put("TRIVET_" + name, "");
+        Endpoints endpoints = parsed(environment);
+        String message =
+                assertThrows(ParameterException.class, endpoints::connect).getMessage();
+        assertTrue(message.startsWith("TRIVET_" + name + " is empty"), message);
+    }
+
+    @Test
+    void when_bothVariablesHaveAToken_then_onlyTheOptionDecides() throws Exception {
+        Path file = Files.writeString(folder.resolve("token"), "filed");
+        Map<String, String> both = Map.of("TRIVET_TOKEN", "own", "TRIVET_TOKEN_FILE", file.toString());
+        assertThrows(ParameterException.class, parsed(both)::token);
+        assertEquals("filed", parsed(both, "--token-file=" + file).token());
     }
 
     @Test
@@ -143,26 +165,22 @@ class EndpointsTest {
 
     @Test
     void when_noFileIsNamed_then_theJvmDecidesWhomToTrust() {
-        Asking command = new Asking("");
-        new CommandLine(command).parseArgs();
-        assertNull(command.endpoints.tls());
-        new CommandLine(command).parseArgs("--cert", "a.crt");
-        assertThrows(ParameterException.class, command.endpoints::tls);
+        Endpoints endpoints = parsed(Map.of());
+        assertNull(endpoints.tls());
+        assertThrows(ParameterException.class, parsed(Map.of(), "--cert", "a.crt")::tls);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void when_aFileHasTheToken_then_itIsShownToTheNodes(Charset charset) throws Exception {
         Path file = Files.writeString(folder.resolve("token"), "\uFEFFsecret\r\n", charset);
-        Asking command = new Asking("");
-        new CommandLine(command).parseArgs("--token-file", file.toString());
-        assertEquals("secret", command.endpoints.token());
+        Endpoints endpoints = parsed(Map.of(), "--token-file", file.toString());
+        assertEquals("secret", endpoints.token());
         Files.delete(file);
-        assertEquals("secret", command.endpoints.token());
+        assertEquals("secret", endpoints.token());
 
-        Asking later = new Asking("");
-        new CommandLine(later).parseArgs("--token-file", file.toString());
-        assertThrows(ParameterException.class, later.endpoints::token);
+        Endpoints later = parsed(Map.of(), "--token-file", file.toString());
+        assertThrows(ParameterException.class, later::token);
     }
 
     @Test

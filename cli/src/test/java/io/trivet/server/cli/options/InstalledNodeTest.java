@@ -4,26 +4,22 @@ import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
+import io.trivet.server.config.ConfigException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
 
 class InstalledNodeTest {
     private static final String MEMBERS = """
@@ -36,31 +32,6 @@ class InstalledNodeTest {
 
     @TempDir
     private Path folder;
-
-    /** The program on the default port. */
-    private HttpServer server;
-
-    private volatile byte[] description = "{\"info\": {\"title\": \"Shop\"}}".getBytes(StandardCharsets.UTF_8);
-
-    @BeforeEach
-    void listen() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/openapi.json", exchange -> {
-            exchange.sendResponseHeaders(200, description.length);
-            exchange.getResponseBody().write(description);
-            exchange.close();
-        });
-        server.start();
-    }
-
-    @AfterEach
-    void stop() {
-        server.stop(0);
-    }
-
-    private String local() {
-        return "127.0.0.1:" + server.getAddress().getPort();
-    }
 
     @Command
     private static final class Asking {
@@ -77,9 +48,9 @@ class InstalledNodeTest {
     }
 
     private List<String> endpoints(String configuration, String variable, String... arguments) throws Exception {
-        Asking command = new Asking(new Endpoints(variable, write(configuration).toString(), local()));
+        Asking command = new Asking(
+                new Endpoints(variable == null ? Map.of() : Map.of("TRIVET_ENDPOINT", variable), write(configuration)));
         new CommandLine(command).setErr(new PrintWriter(err)).parseArgs(arguments);
-        command.endpoints.all(); // some commands ask twice
         return command.endpoints.all().stream().map(URI::getAuthority).toList();
     }
 
@@ -87,24 +58,8 @@ class InstalledNodeTest {
     void when_noEndpointIsGiven_then_theInstalledNodeIsAskedFirst() throws Exception {
         assertEquals(List.of("b:8001", "a:8001"), endpoints(MEMBERS + "node_id: b", null));
         assertEquals(
-                List.of("127.0.0.1:80", "a:8001", "b:8001"), endpoints(MEMBERS + "http: {listen: '0.0.0.0:80'}", " "));
+                List.of("127.0.0.1:80", "a:8001", "b:8001"), endpoints(MEMBERS + "http: {listen: '0.0.0.0:80'}", null));
         assertEquals("", err.toString());
-    }
-
-    @Test
-    void when_aNodeRunsOnADefaultPort_then_aNoticeNamesBoth_unlessItIsAMember() throws Exception {
-        description = Files.readAllBytes(Path.of("../server/src/main/resources/openapi.json"));
-        int port = server.getAddress().getPort();
-        endpoints(MEMBERS + "http: {listen: '0.0.0.0:" + port + "'}", null);
-        endpoints(MEMBERS.replace("b:8001", "localhost:" + port), null);
-        endpoints(MEMBERS, "a:8001");
-        assertEquals("", err.toString());
-
-        assertEquals(List.of("a:8001", "b:8001"), endpoints(MEMBERS, null));
-        assertEquals(
-                "trivet: using the installed cluster at http://a:8001 (" + folder.resolve("trivet.yaml")
-                        + "), not the node at " + local() + "; choose with --endpoint or TRIVET_ENDPOINT\n",
-                err.toString());
     }
 
     @Test
@@ -115,15 +70,23 @@ class InstalledNodeTest {
     }
 
     @Test
-    void when_itIsNotConfigured_then_theDefaultPortsAreAsked() throws Exception {
-        assertEquals(local(), endpoints("data_dir: /var/lib/trivet", null).get(0));
-        assertEquals("", err.toString());
-        assertEquals(local(), endpoints(MEMBERS + "nonsense: 1", null).get(0));
-        assertTrue(err.toString().contains("nonsense"), err::toString);
+    void when_itNamesNoAddress_orHasAnError_then_noNodeIsTried() throws Exception {
+        assertThrows(ParameterException.class, () -> endpoints("data_dir: /var/lib/trivet", null));
+        assertThrows(ConfigException.class, () -> endpoints(MEMBERS + "nonsense: 1", null));
+        assertEquals(List.of("127.0.0.1:80"), endpoints("http: {listen: '0.0.0.0:80'}", null));
+    }
+
+    @Test
+    void when_aCheckoutHasConfigurations_then_onlyThatOfARunningNodeCounts() throws Exception {
+        Path run = Files.createDirectories(folder.resolve("data/run"));
+        Files.writeString(run.resolve("node1.pid"), Integer.MAX_VALUE + "\n");
+        assertNull(InstalledNode.runningIn(folder));
+        Files.writeString(run.resolve("node3.pid"), ProcessHandle.current().pid() + "\n");
+        assertEquals(folder.resolve("conf/node3.yaml"), InstalledNode.runningIn(folder));
     }
 
     private Endpoints parsed(String installed, String... arguments) {
-        Asking command = new Asking(new Endpoints(null, installed, local()));
+        Asking command = new Asking(new Endpoints(Map.of(), installed == null ? null : Path.of(installed)));
         new CommandLine(command).setErr(new PrintWriter(err)).parseArgs(arguments);
         return command.endpoints;
     }
@@ -163,11 +126,11 @@ class InstalledNodeTest {
         String http = MEMBERS + "http: {tls: {certificate: '" + folder + "/own/a.crt'}}\n";
 
         write(http + "raft: {tls: {ca: '" + folder + "/own/ca.crt'}}");
-        InstalledNode node = new InstalledNode(config, err::write);
-        assertEquals(List.of("https://a:8001", "https://b:8001"), node.endpoints());
-        assertEquals(folder.resolve("own/ca.crt"), node.authorities());
+        InstalledNode node = InstalledNode.read(config);
+        assertEquals(List.of("https://a:8001", "https://b:8001"), node.local().urls());
+        assertEquals(folder.resolve("own/ca.crt"), node.authorities(err::write));
 
         write(http + "raft: {tls: {ca: '" + other + "/ca.crt'}}");
-        assertNull(new InstalledNode(config, err::write).authorities());
+        assertNull(InstalledNode.read(config).authorities(err::write));
     }
 }
