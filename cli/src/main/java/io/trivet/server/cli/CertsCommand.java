@@ -2,6 +2,7 @@ package io.trivet.server.cli;
 
 import io.trivet.server.NodeUser;
 import io.trivet.server.cli.options.ToolCommand;
+import io.trivet.server.cli.setup.FurtherNames;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Member;
@@ -14,12 +15,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -62,10 +67,15 @@ final class CertsCommand extends ToolCommand {
                     "how long the certificates are valid; by default 825, the most that some clients accept. They expire with their CA at the latest")
     private int days;
 
+    @Mixin
+    private final FurtherNames furtherNames = new FurtherNames();
+
     @Override
     protected void run() throws ConfigException, TlsException {
         if (config == null && clients.isEmpty()) {
             throw misuse("say for whom: --config or --client");
+        } else if (config == null && furtherNames.areGiven()) {
+            throw misuse("--name goes with --config");
         } else if (days < 1 || days > CertificateAuthority.VALIDITY.toDays()) {
             throw misuse("--days must be from 1 to " + CertificateAuthority.VALIDITY.toDays());
         }
@@ -73,9 +83,16 @@ final class CertsCommand extends ToolCommand {
         Optional<NodeUser> nodes = config == null ? Optional.empty() : nodeUser(config);
         checkNames(Stream.concat(members.stream().map(Member::id), clients.stream()));
         Instant wanted = Instant.now().truncatedTo(ChronoUnit.SECONDS).plus(Duration.ofDays(days));
+        // A new CA takes over the names from the operator's directory.
+        Set<String> names = config == null ? Set.of() : furtherNames.with(directory, config.resolveSibling(""));
         CertificateAuthority authority = authority();
+        Map<String, Credential> verified = new LinkedHashMap<>();
         for (Member member : members) {
-            write(member.id(), authority.issueForMember(member, Duration.ofDays(days)), nodes);
+            verified.put(member.id(), authority.issueForMember(member, names, Duration.ofDays(days)));
+        }
+        furtherNames.keep(names, directory);
+        for (Map.Entry<String, Credential> member : verified.entrySet()) {
+            write(member.getKey(), member.getValue(), nodes);
         }
         for (String client : clients) {
             write(client, authority.issueForClient(client, Duration.ofDays(days)), Optional.empty());

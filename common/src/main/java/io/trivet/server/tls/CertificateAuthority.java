@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -22,9 +23,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.wildfly.security.asn1.DERDecoder;
 import org.wildfly.security.x500.GeneralName;
@@ -63,18 +63,30 @@ public final class CertificateAuthority {
     private final Credential own;
     private final Instant expiry;
 
-    /** A certificate and its key. */
-    public record Credential(X509Certificate certificate, PrivateKey key) {
-        /** Writes the certificate to one file, and the key to another that only its owner may read. */
+    /** All certificates in the CA's file. */
+    private final List<X509Certificate> known;
+
+    /**
+     * A certificate and its key.
+     *
+     * @param chain the certificate, followed by its issuers
+     */
+    public record Credential(List<X509Certificate> chain, PrivateKey key) {
+        public X509Certificate certificate() {
+            return chain.getFirst();
+        }
+
+        /** Writes the chain to one file, and the key to another that only its owner may read. */
         public void write(Path certificateFile, Path keyFile) throws TlsException {
-            PemWriter.writeCertificate(certificateFile, certificate);
+            PemWriter.writeCertificates(certificateFile, chain);
             PemWriter.writeKey(keyFile, key);
         }
     }
 
-    private CertificateAuthority(Credential own, Instant expiry) {
+    private CertificateAuthority(Credential own, Instant expiry, List<X509Certificate> known) {
         this.own = own;
         this.expiry = expiry;
+        this.known = known;
     }
 
     /** Creates a cluster's CA. It has another name than its predecessor, as grpc-java trusts only one CA of each name. */
@@ -94,8 +106,9 @@ public final class CertificateAuthority {
                     .addExtension(new KeyUsageExtension(true, KeyUsage.keyCertSign, KeyUsage.cRLSign))
                     .build();
             return new CertificateAuthority(
-                    new Credential(certificate, keys.getPrivate()),
-                    certificate.getNotAfter().toInstant());
+                    new Credential(List.of(certificate), keys.getPrivate()),
+                    certificate.getNotAfter().toInstant(),
+                    List.of(certificate));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM cannot make certificates", e);
         }
@@ -105,11 +118,13 @@ public final class CertificateAuthority {
     public static CertificateAuthority read(Path certificateFile, Path keyFile) throws TlsException {
         PemFile file = PemFile.read(certificateFile);
         List<X509Certificate> all = file.certificates();
-        PrivateKey key = PemFile.read(keyFile).privateKey();
-        X509Certificate certificate = all.stream()
-                .filter(each -> KeyMaterial.fits(key, each.getPublicKey()))
-                .max(KeyMaterial.byValidity())
-                .orElseThrow(() -> new TlsException(keyFile + " is not the key of " + certificateFile, null));
+        PemFile secret = PemFile.readSecret(keyFile);
+        PrivateKey key = secret.privateKey();
+        if (all.stream().noneMatch(each -> KeyMaterial.fits(key, each.getPublicKey()))) {
+            throw new TlsException(keyFile + " is not the key of " + certificateFile, null);
+        }
+        List<X509Certificate> chain = List.of(new KeyMaterial(file, secret, null).ownChain());
+        X509Certificate certificate = chain.getFirst();
         if (certificate.getVersion() >= 3 && certificate.getBasicConstraints() < 0) {
             throw new TlsException(certificateFile + " is not the certificate of a CA", null);
         } else if (!List.of("RSA", "EC").contains(key.getAlgorithm())) {
@@ -120,7 +135,7 @@ public final class CertificateAuthority {
         if (first.time().isBefore(Instant.now())) {
             throw new TlsException(first.name() + " expired at " + first.time() + "; " + replacementAdvice(), null);
         }
-        return new CertificateAuthority(new Credential(certificate, key), first.time());
+        return new CertificateAuthority(new Credential(chain, key), first.time(), all);
     }
 
     /** The advice for a CA that expires. */
@@ -140,6 +155,17 @@ public final class CertificateAuthority {
     }
 
     /**
+     * The CAs for {@code raft.tls.ca}, in PEM: those in this authority's file, but for its issuers. With a company's root, a certificate from
+     * any of its other CAs could be a member's.
+     */
+    public String trustedByMembers() throws TlsException {
+        return PemWriter.text(known.stream()
+                .filter(ca -> ca.getPublicKey().equals(own.certificate().getPublicKey())
+                        || own.chain.stream().noneMatch(issued -> KeyMaterial.isIssuedBy(issued, ca)))
+                .toList());
+    }
+
+    /**
      * Issues a certificate for a server that is a client too.
      *
      * @param name its common name
@@ -149,12 +175,41 @@ public final class CertificateAuthority {
         return issue(name, hosts, valid, List.of(FOR_SERVERS, FOR_CLIENTS));
     }
 
-    /** Issues a member's certificate, with its ID as the common name. It is valid for its hosts, and for clients on its machine. */
-    public Credential issueForMember(Member member, Duration valid) {
-        Set<String> hosts =
-                new LinkedHashSet<>(List.of(member.http().host(), member.raft().host()));
-        hosts.addAll(THIS_MACHINE);
-        return issue(member.id(), hosts, valid);
+    /**
+     * Issues a member's certificate, which is valid for its hosts. It also names loopback, and has the ID as its common name, unless a
+     * CA's name constraints forbid that.
+     *
+     * @param names further hosts at which clients reach it
+     * @throws TlsException when clients that trust the root CA would refuse it
+     */
+    public Credential issueForMember(Member member, Collection<String> names, Duration valid) throws TlsException {
+        List<String> hosts = Stream.concat(
+                        Stream.of(member.http().host(), member.raft().host()), names.stream())
+                .distinct()
+                .toList();
+        try {
+            return verified(issue(
+                    member.id(),
+                    Stream.concat(hosts.stream(), THIS_MACHINE.stream())
+                            .distinct()
+                            .toList(),
+                    valid));
+        } catch (CertificateException withLoopback) {
+            try { // the JDK applies the constraints to a common name that could be a host
+                return verified(issue("member " + member.id(), hosts, valid));
+            } catch (CertificateException e) {
+                throw new TlsException(
+                        "clients would refuse a certificate for " + member.id() + " at " + String.join(", ", hosts)
+                                + ": " + e.getMessage() + "; see " + Installation.file("docs/tls.md")
+                                + "#use-your-own-ca",
+                        e);
+            }
+        }
+    }
+
+    private Credential verified(Credential credential) throws CertificateException {
+        CertificateCheck.forClientsOfRoot(credential.chain, known);
+        return credential;
     }
 
     /** Issues a certificate for a client. Members refuse it on the Raft port. */
@@ -170,7 +225,7 @@ public final class CertificateAuthority {
                     hosts.stream().map(CertificateAuthority::generalName).toList();
             X509CertificateBuilder certificate = certificate(
                             new X500Principal("CN=" + name), keys.getPublic(), valid, expiry)
-                    .setIssuerDn(own.certificate.getSubjectX500Principal())
+                    .setIssuerDn(own.certificate().getSubjectX500Principal())
                     .setSigningKey(own.key)
                     .setSignatureAlgorithmName(KeyMaterial.signatureAlgorithm(own.key))
                     .addExtension(new AuthorityKeyIdentifierExtension(ownKeyId(), null, null))
@@ -181,7 +236,11 @@ public final class CertificateAuthority {
             if (!names.isEmpty()) {
                 certificate.addExtension(new SubjectAlternativeNamesExtension(false, names));
             }
-            return new Credential(certificate.build(), keys.getPrivate());
+            // Peers have the root.
+            Stream<X509Certificate> intermediates =
+                    own.chain.stream().takeWhile(ca -> !CertificateCheck.isSelfSigned(ca));
+            return new Credential(
+                    Stream.concat(Stream.of(certificate.build()), intermediates).toList(), keys.getPrivate());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM cannot make certificates", e);
         }
@@ -192,9 +251,9 @@ public final class CertificateAuthority {
      * an issuer by it.
      */
     private byte[] ownKeyId() throws GeneralSecurityException {
-        byte[] extension = own.certificate.getExtensionValue(SUBJECT_KEY_ID);
+        byte[] extension = own.certificate().getExtensionValue(SUBJECT_KEY_ID);
         return extension == null
-                ? keyId(own.certificate.getPublicKey())
+                ? keyId(own.certificate().getPublicKey())
                 : new DERDecoder(new DERDecoder(extension).decodeOctetString()).decodeOctetString();
     }
 

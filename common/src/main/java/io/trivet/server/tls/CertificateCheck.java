@@ -1,14 +1,23 @@
 package io.trivet.server.tls;
 
 import io.trivet.server.config.NodeConfig.Member;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.wildfly.security.asn1.DERDecoder;
 
 /**
  * Checks whether peers can accept a certificate, before it is used and connections fail. TLS does not check a
@@ -22,6 +31,9 @@ final class CertificateCheck {
 
     /** Bits of the key usage (RFC 5280, section 4.2.1.3) of which TLS needs one: to sign, to encrypt keys, or to agree on them. */
     private static final List<Integer> TLS_BITS = List.of(0, 2, 4);
+
+    private static final boolean[] KEY_CERT_SIGN = {false, false, false, false, false, true};
+    private static final String NAME_CONSTRAINTS = "2.5.29.30";
 
     private CertificateCheck() {}
 
@@ -40,6 +52,59 @@ final class CertificateCheck {
             throw new CertificateException(TlsProblem.NOT_FOR_SERVERS);
         } else if (bits != null && TLS_BITS.stream().noneMatch(bit -> bits[bit])) {
             throw new CertificateException("its certificate is not for TLS (keyUsage)");
+        }
+    }
+
+    /**
+     * Checks a server's chain as a client does that trusts only its root CA.
+     *
+     * @param authorities certificates among which that root is
+     * @throws CertificateException when OpenSSL, Go or Java would refuse it
+     */
+    static void forClientsOfRoot(List<X509Certificate> chain, List<X509Certificate> authorities)
+            throws CertificateException {
+        List<X509Certificate> path = Stream.concat(
+                        Stream.of(chain.getFirst()), chain.stream().skip(1).takeWhile(ca -> !isSelfSigned(ca)))
+                .toList();
+        X509Certificate root = authorities.stream()
+                .filter(ca -> isSelfSigned(ca) && KeyMaterial.isIssuedBy(path.getLast(), ca))
+                .max(KeyMaterial.byValidity())
+                .orElseThrow(() -> new CertificateException("its chain leads to no root CA, for lack of "
+                        + path.getLast().getIssuerX500Principal()));
+        try {
+            PKIXParameters trust = new PKIXParameters(Set.of(new TrustAnchor(root, null)));
+            trust.setRevocationEnabled(false);
+            CertPathValidator.getInstance("PKIX")
+                    .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), trust);
+            requireLimitsOfRoot(root, path);
+        } catch (GeneralSecurityException | IOException e) { // with a cause, TlsProblem would blame an unknown CA
+            throw new CertificateException(e.getMessage());
+        }
+        // The JDK checks this only in the first certificate.
+        for (X509Certificate each :
+                Stream.concat(path.stream(), Stream.of(root)).toList()) {
+            if (!isForServers(each)) {
+                throw new CertificateException(
+                        each.getSubjectX500Principal() + " is not for servers (extendedKeyUsage)");
+            }
+        }
+    }
+
+    /** The JDK takes only the name and key of a trusted CA. OpenSSL and Go also apply its extensions. */
+    private static void requireLimitsOfRoot(X509Certificate root, List<X509Certificate> path)
+            throws GeneralSecurityException, IOException {
+        root.checkValidity();
+        X509CertSelector signer = new X509CertSelector();
+        signer.setKeyUsage(KEY_CERT_SIGN);
+        signer.setBasicConstraints(root.getVersion() < 3 ? -1 : path.size() - 1);
+        if (!signer.match(root)) {
+            throw new CertificateException("the root CA may not sign this chain (keyUsage, or pathLenConstraint)");
+        }
+        byte[] constraints = root.getExtensionValue(NAME_CONSTRAINTS);
+        X509CertSelector permitted = new X509CertSelector();
+        permitted.setNameConstraints(constraints == null ? null : new DERDecoder(constraints).decodeOctetString());
+        if (!permitted.match(path.getFirst())) {
+            throw new CertificateException("the name constraints of the root CA forbid it");
         }
     }
 
@@ -107,7 +172,7 @@ final class CertificateCheck {
         return uses == null || !Collections.disjoint(uses, SERVER_USES);
     }
 
-    private static boolean isSelfSigned(X509Certificate certificate) {
+    static boolean isSelfSigned(X509Certificate certificate) {
         return certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
     }
 }

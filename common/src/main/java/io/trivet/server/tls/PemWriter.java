@@ -12,6 +12,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
 
 /** Writes PEM files atomically, because a node may be reading them. */
@@ -22,22 +23,32 @@ final class PemWriter {
 
     private PemWriter() {}
 
-    static void writeCertificate(Path file, X509Certificate certificate) throws TlsException {
-        try {
-            write(file, "CERTIFICATE", certificate.getEncoded(), PUBLIC);
-        } catch (CertificateEncodingException e) {
-            throw new TlsException("the certificate for " + file + " cannot be written", e);
-        }
+    static void writeCertificates(Path file, List<X509Certificate> certificates) throws TlsException {
+        write(file, text(certificates), PUBLIC);
     }
 
     static void writeKey(Path file, PrivateKey key) throws TlsException {
-        write(file, "PRIVATE KEY", key.getEncoded(), SECRET);
+        write(file, block("PRIVATE KEY", key.getEncoded()), SECRET);
     }
 
-    private static void write(Path file, String type, byte[] content, Set<PosixFilePermission> access)
-            throws TlsException {
+    static String text(List<X509Certificate> certificates) throws TlsException {
+        StringBuilder text = new StringBuilder();
+        try {
+            for (X509Certificate certificate : certificates) {
+                text.append(block("CERTIFICATE", certificate.getEncoded()));
+            }
+        } catch (CertificateEncodingException e) {
+            throw new TlsException("a certificate cannot be written: " + e.getMessage(), e);
+        }
+        return text.toString();
+    }
+
+    private static String block(String type, byte[] content) {
         String base64 = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(content);
-        String pem = "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
+        return "-----BEGIN " + type + "-----\n" + base64 + "\n-----END " + type + "-----\n";
+    }
+
+    private static void write(Path file, String pem, Set<PosixFilePermission> access) throws TlsException {
         Path whole = file.resolveSibling(file.getFileName() + ".new");
         try {
             Files.deleteIfExists(whole);

@@ -7,8 +7,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -104,12 +106,24 @@ public final class TlsFiles {
         }
     }
 
-    /** @throws TlsException unless other members accept the certificate in these files, and it is valid for a member's hosts */
-    public static void checkIssuedFor(NodeConfig.Tls config, NodeConfig.Member member) throws TlsException {
+    /**
+     * @param config its authorities must include the root CA
+     * @param names further hosts at which clients reach the member
+     * @throws TlsException unless members and clients accept the certificate in these files, at each of the member's hosts
+     */
+    public static void checkIssuedFor(NodeConfig.Tls config, NodeConfig.Member member, Collection<String> names)
+            throws TlsException {
         TlsFiles files = new TlsFiles(OF_MEMBERS, config, InstantSource.system());
         files.requireAcceptable();
+        Check forClients = material -> CertificateCheck.forClientsOfRoot(
+                List.of(material.ownChain()),
+                Objects.requireNonNull(material.authorities()).certificates());
+        forClients.require(files.current);
         files.requireValidFor(member.http());
         files.requireValidFor(member.raft());
+        for (String name : names) {
+            files.requireValidFor(new NodeConfig.Address(name, member.http().port()));
+        }
     }
 
     /** @throws TlsException unless the certificate is valid for clients that connect to an address */

@@ -56,7 +56,7 @@ class KeyMaterialTest {
     void when_everythingIsInOneFileInAnyOrder_then_itIsUsed() throws Exception {
         List<X509Certificate> chain = PemFile.read(file("ec.crt")).certificates();
         Path all = folder.resolve("all.pem");
-        PemWriter.writeCertificate(all, chain.get(1));
+        PemWriter.writeCertificates(all, List.of(chain.get(1)));
         String intermediate = Files.readString(all);
         Files.writeString(all, intermediate + Files.readString(file("ec-sec1.key")) + Files.readString(file("ec.crt")));
         KeyMaterial material = KeyMaterial.read(all, all, null);

@@ -141,7 +141,7 @@ class NeededCertificatesTest {
         Path file = folder.resolve(name);
         StringBuilder all = new StringBuilder();
         for (String each : certificates.split(" ", -1)) {
-            PemWriter.writeCertificate(file, certificate(each));
+            PemWriter.writeCertificates(file, List.of(certificate(each)));
             all.append(Files.readString(file));
         }
         return Files.writeString(file, all);

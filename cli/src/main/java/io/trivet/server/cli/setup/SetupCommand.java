@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code trivet setup}: prepares the files of a cluster. */
@@ -44,6 +46,9 @@ public final class SetupCommand extends ToolCommand {
                     + MemberArguments.RAFT_PORT + "; an IPv6 address then needs brackets")
     private List<String> arguments = List.of();
 
+    @Mixin
+    private final FurtherNames furtherNames = new FurtherNames();
+
     @Override
     protected void run() throws ConfigException, TlsException {
         try {
@@ -57,12 +62,13 @@ public final class SetupCommand extends ToolCommand {
 
     private void prepare(List<Member> named) throws SetupException, ConfigException, TlsException, IOException {
         OperatorDirectory operator = OperatorDirectory.plan(directory, named);
+        Set<String> names = furtherNames.with(operator.path());
         List<ServerDirectory> servers = new ArrayList<>();
         Map<Path, String> otherConfigurations = new LinkedHashMap<>();
         for (Member member : operator.members()) {
             Path config = directory.resolve(member.id()).resolve(Configurations.FILE);
             if (named.contains(member)) {
-                servers.add(ServerDirectory.plan(operator, member));
+                servers.add(ServerDirectory.plan(operator, member, names));
             } else if (Disk.exists(config)) {
                 otherConfigurations.put(config, Configurations.withMembers(config, operator.members()));
             }
@@ -70,6 +76,7 @@ public final class SetupCommand extends ToolCommand {
         boolean isFirstRun = !Disk.exists(operator.config());
 
         operator.write();
+        furtherNames.keep(names, operator.path());
         for (Map.Entry<Path, String> other : otherConfigurations.entrySet()) {
             SetupFiles.writePublic(other.getKey(), other.getValue());
         }
@@ -77,7 +84,7 @@ public final class SetupCommand extends ToolCommand {
         for (ServerDirectory server : servers) {
             boolean isNew = server.write();
             print((isNew ? "made " : "kept ") + server.path() + " for "
-                    + server.member().http().host());
+                    + server.member().http().host() + (names.isEmpty() ? "" : ", " + String.join(", ", names)));
             if (isNew && !isFirstRun) {
                 added.add(server.member());
             }
