@@ -122,7 +122,7 @@ class TokenCommandTest {
             create unsafe --read=*              | the prefix is empty
             create unsafe --write --ttl 1d      | Expected parameter
             create unsafe --write shop          | write shop/, or 'shop*'
-            create unsafe --write-key=          | KEY is empty
+            create unsafe --write-key=          | --write-key is empty
             create unsafe                       | say what the token allows
             create unsafe --read a/ --ttl 90    | 90s
             create  --read a/                   | NAME is empty
