@@ -106,7 +106,7 @@ export function keysView() {
     setTabStop(same < 0 ? Math.min(tabStop, listed.length - 1) : same)
     if (isEntered) links()[0]?.focus({ preventScroll: true })
     isEntered = false
-    update(erase, Boolean(folder && page?.entries.length) && button('Delete folder', eraseFolder, { class: 'danger' }))
+    update(erase, Boolean(folder.endsWith('/') && page?.entries.length) && button('Delete folder', eraseFolder, { class: 'danger' }))
     showPages()
   }
 

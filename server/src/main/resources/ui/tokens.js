@@ -64,11 +64,15 @@ function creation() {
   const name = element('input', { id: 'token-name', required: true, maxlength: '200', autocomplete: 'off' })
   const access = element('select', { id: 'token-access', onchange: () => (prefix.disabled = !isOfKeys(access.value)) },
     ACCESS.map(word => element('option', null, word)))
-  const prefix = element('input', { id: 'token-prefix', placeholder: 'all keys', spellcheck: 'false', autocomplete: 'off' })
+  // The notation of the command line: a bare shop would also cover shopping/.
+  const prefix = element('input', {
+    id: 'token-prefix', placeholder: 'all keys, or shop/', spellcheck: 'false', autocomplete: 'off', pattern: '.*/|.+[*]',
+    title: 'End the prefix with a slash, as in shop/. For every key that starts with shop, write shop*.',
+  })
   const ttl = element('input', { id: 'token-ttl', placeholder: 'never, or 24h, 90d', autocomplete: 'off' })
   const submit = event => {
     event.preventDefault()
-    const entry = isOfKeys(access.value) ? { access: access.value, prefix: prefix.value } : { access: access.value }
+    const entry = isOfKeys(access.value) ? { access: access.value, prefix: prefix.value.replace(/\*$/, '') } : { access: access.value }
     const body = { name: name.value, allow: [entry], ttl: ttl.value || undefined }
     write({ verb: 'create', subject: () => `the token ${body.name}`, identity: [body] }, async ({ send }) => {
       const { token: secret } = await send('POST', 'v1/auth/tokens', { body })

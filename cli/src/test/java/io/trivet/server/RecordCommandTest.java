@@ -195,6 +195,16 @@ class RecordCommandTest {
     }
 
     @Test
+    void when_aPrefixWouldCoverItsNeighbours_then_onlyAStarDeletesThem() {
+        out("put", "shop/a", "1");
+        out("put", "shopping/a", "1");
+        run("delete", "shop", "--prefix").fails(2, "write shop/, or 'shop*'");
+        run("delete", "shop", "--prefix", "--limit", "5").fails(2, "write shop/, or 'shop*'");
+        run("delete", "*", "--prefix").fails(2, "the prefix is empty");
+        assertEquals("{\"deleted\":2}\n", out("delete", "shop*", "--prefix", "--json"));
+    }
+
+    @Test
     void when_aPrefixIsTooLargeForOneCall_then_theAdvisedLimitDeletesItInParts() {
         for (int i = 10; i < 75; i++) {
             out("put", "large/" + i, "x".repeat(1 << 20));

@@ -179,6 +179,30 @@ class BrowserOutcomesTest extends BrowserCase {
     }
 
     @Test
+    void when_aTokensPrefixWouldCoverItsNeighbours_then_itNeedsAStar() throws IOException {
+        open("tokens");
+        browser.see("New token");
+        browser.type("Name", "shop");
+        browser.type("Keys that begin with", "shop");
+        assertEquals("false", browser.run("return document.querySelector('#token-prefix').validity.valid"));
+        browser.type("Keys that begin with", "shop*");
+        browser.click("Create");
+        browser.see("Copy it now");
+        assertEquals("shop", tokens("shop").getFirst().at("/allow/0/prefix").textValue());
+    }
+
+    @Test
+    void when_anAddressNamesAFolderWithoutItsSlash_then_itsNeighboursCannotBeDeleted() {
+        put("market/a", "1");
+        put("marketing/a", "1");
+        open("keys?in=market/");
+        browser.see("Delete folder");
+        open("keys?in=market");
+        browser.see("ing/");
+        assertFalse(browser.text().contains("Delete folder"));
+    }
+
+    @Test
     void when_theResponseWithASecretIsLost_then_aRetrySaysSo_andCreatesNoSecondToken() throws IOException {
         open("tokens");
         browser.see("New token");

@@ -11,11 +11,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code trivet delete}. */
 @Command(
         name = "delete",
-        description = "Deletes a key, or all keys with a prefix. Exits with 0 even if there is nothing to delete.")
+        description = {
+            "Deletes a key, or all keys with a prefix. Exits with 0 even if there is nothing to delete.",
+            Prefixes.HELP
+        })
 final class DeleteCommand extends RecordCommand {
     /** The most keys that a node deletes in one call. */
     private static final int MAX_KEYS = 100_000;
@@ -24,7 +28,7 @@ final class DeleteCommand extends RecordCommand {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
 
-    @Option(names = "--prefix", description = "delete all keys with the prefix KEY, atomically")
+    @Option(names = "--prefix", description = "KEY is a PREFIX: delete all its keys, atomically")
     private boolean isPrefix;
 
     @Option(
@@ -56,7 +60,7 @@ final class DeleteCommand extends RecordCommand {
         } else if (limit != null && (limit < 1 || limit > MAX_KEYS)) {
             throw misuse("--limit must be from 1 to " + MAX_KEYS);
         } else if (key.isEmpty()) {
-            throw misuse("KEY is empty"); // an unset variable must not empty a store
+            throw misuse("KEY is empty");
         }
         long deleted;
         try {
@@ -81,7 +85,13 @@ final class DeleteCommand extends RecordCommand {
     }
 
     private long deletePrefix(TrivetClient client) {
-        return limit == null ? client.delete(Range.prefix(key)) : client.deleteFirst(limit, Range.prefix(key));
+        Range keys;
+        try {
+            keys = Range.prefix(new Prefixes().convert(key));
+        } catch (TypeConversionException e) {
+            throw misuse("nothing is deleted: " + e.getMessage());
+        }
+        return limit == null ? client.delete(keys) : client.deleteFirst(limit, keys);
     }
 
     private long deleteOne(TrivetClient client) {

@@ -1,6 +1,7 @@
 package io.trivet.server.cli.teams;
 
 import io.trivet.client.admin.Permission;
+import io.trivet.server.cli.records.Prefixes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;

@@ -1,5 +1,6 @@
 package io.trivet.server.cli.teams;
 
+import io.trivet.server.cli.records.Prefixes;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

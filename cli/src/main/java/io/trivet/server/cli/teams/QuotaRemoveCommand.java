@@ -1,6 +1,7 @@
 package io.trivet.server.cli.teams;
 
 import io.trivet.client.TrivetClient;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.config.Installation;
 import io.trivet.server.failure.ExitCode;

@@ -1,6 +1,7 @@
 package io.trivet.server.cli.teams;
 
 import io.trivet.client.Keys;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.text.Sizes;
 import io.trivet.statemachine.quota.Quota;
 import java.util.List;

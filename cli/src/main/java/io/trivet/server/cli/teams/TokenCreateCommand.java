@@ -8,6 +8,7 @@ import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Token;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.options.FlagConverter;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.config.Installation;
 import io.trivet.server.failure.ExitCode;

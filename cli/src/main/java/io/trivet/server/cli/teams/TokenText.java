@@ -2,6 +2,7 @@ package io.trivet.server.cli.teams;
 
 import io.trivet.client.admin.Permission;
 import io.trivet.client.admin.Token;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.text.Durations;
 import io.trivet.server.text.Text;
 import java.time.Duration;

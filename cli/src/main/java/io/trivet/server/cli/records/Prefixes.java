@@ -1,21 +1,22 @@
-package io.trivet.server.cli.teams;
+package io.trivet.server.cli.records;
 
 import io.trivet.server.text.Text;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The notation for the prefix of a permission or a quota. It ends with a slash, or else with a star that is not part of
+ * The notation for the prefix of a deletion, a permission or a quota. It ends with a slash, or else with a star that is not part of
  * it. A bare {@code shop} is refused, because it would also cover {@code shopping/}. The empty prefix has no notation,
- * because an unset shell variable would produce it.
+ * because an unset shell variable would produce it. The web page's form for tokens has the same notation.
  */
-final class Prefixes implements ITypeConverter<String> {
-    static final String HELP = "A PREFIX ends with a slash, as shop/ does. For any other prefix, add a star: 'shop-*'.";
+public final class Prefixes implements ITypeConverter<String> {
+    public static final String HELP =
+            "A PREFIX ends with a slash, as shop/ does. For any other prefix, add a star: 'shop-*'.";
 
     @Override
     public String convert(String text) {
         if (text.isEmpty() || text.equals("*")) {
-            throw new TypeConversionException("the prefix is empty; all keys have an option of their own");
+            throw new TypeConversionException("the prefix is empty, and would cover all keys");
         } else if (text.endsWith("*")) {
             return text.substring(0, text.length() - 1);
         } else if (!text.endsWith("/")) {
@@ -27,7 +28,7 @@ final class Prefixes implements ITypeConverter<String> {
     }
 
     /** Formats a prefix for a terminal. */
-    static String format(String prefix) {
+    public static String format(String prefix) {
         return prefix.isEmpty() ? "(all keys)" : Text.line(prefix) + (prefix.endsWith("/") ? "" : "*");
     }
 }
