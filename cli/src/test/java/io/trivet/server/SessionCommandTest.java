@@ -134,7 +134,7 @@ class SessionCommandTest {
 
     @Test
     void when_aHolderHasNoValue_then_noneIsNamed() throws Exception {
-        run("put", "lock/nameless", "");
+        node.send("POST", "/v1/locks/lock/nameless", "{\"ttl\":\"1h\"}");
         Run refused = run("lock", "lock/nameless", "--wait", "0", "--", "false").fails(1);
         assertEquals("trivet: lock/nameless is locked", refused.err().strip());
     }
@@ -161,14 +161,24 @@ class SessionCommandTest {
         String json = run("get", "cron/a", "--json").out();
         assertTrue(json.matches("(?s).*\"ttl\":\"35[0-9]{2}([0-9]{3}m)?s\".*"), json);
         run("lock", "cron/a", "--hold-at-least", "1h", "--", "true").fails(1, "cron/a is locked");
+        String token = json.replaceAll("(?s).*\"create_revision\":([0-9]+).*", "$1");
+        assertEquals(409, node.status("PUT", "/v1/locks/cron/a?token=" + token, ""), "nothing restarts its TTL");
 
         run("lock", "cron/b", "--hold-at-least", "1ms", "--", "sleep", "0.01").succeeds();
         run("get", "cron/b").fails(1);
     }
 
     @Test
+    void when_aKeyHasAnOrdinaryRecord_then_theLockFails_whateverTheCodeForAHeldOne() {
+        put("counter", "5");
+        run("lock", "counter", "--wait", "0", "--conflict-exit-code", "0", "true")
+                .fails(9, "ordinary record");
+        run("lock", "counter", "true").fails(9, "ordinary record");
+    }
+
+    @Test
     void when_theCodeForAHeldLockIsChosen_then_itDiffersFromTheCommands() {
-        put("code/a", "me");
+        node.send("POST", "/v1/locks/code/a", "{\"ttl\":\"1h\",\"value\":\"me\"}");
         run("lock", "code/a", "--wait", "0", "--conflict-exit-code", "75", "true")
                 .fails(75, "is locked, by me");
         assertEquals(new Run(0, "", ""), run("lock", "code/a", "--wait", "0", "--conflict-exit-code", "0", "false"));

@@ -470,7 +470,7 @@ class TransferCommandTest {
     void when_aPrefixWithALockIsRecovered_then_theLockIsFree() throws Exception {
         client.put("locked/session", "", o -> o.ttl(Duration.ofHours(1)));
         node.send("POST", "/v1/locks/locked/job", "{\"ttl\":\"1h\"}");
-        String before = Long.toString(client.put("locked/job", "a long value".repeat(200)));
+        String before = Long.toString(client.put("locked/job", "a long value".repeat(200), o -> o.keepTtl()));
         String backup = folder.resolve("locked.trivet").toString();
         try (OutputStream out = Files.newOutputStream(Path.of(backup))) {
             client.backup(out);
@@ -489,6 +489,18 @@ class TransferCommandTest {
                             .statusCode());
             client.delete(Range.prefix("locked/"));
         }
+    }
+
+    @Test
+    void when_aKeyIsALockByNow_then_theImportNamesIt_andWritesTheOthers() throws Exception {
+        client.put("taken/job", "1");
+        client.put("taken/other", "1");
+        Path file = Files.writeString(folder.resolve("taken.ndjson"), export("taken/"));
+        client.delete(Range.prefix("taken/"));
+        node.send("POST", "/v1/locks/taken/job", "{\"ttl\":\"1h\"}");
+
+        run("import", file.toString()).fails(9, "taken/job", "the key is a lock");
+        assertEquals("1", client.get("taken/other").orElseThrow().text());
     }
 
     @Test

@@ -216,7 +216,7 @@ public final class Lock implements AutoCloseable {
     /**
      * Releases the lock, even if the client is closed meanwhile. The future completes when others can have it, or after at most 15 s
      * without a response. The client then retries in the background, until the lock or its lease expires. Before
-     * {@link LockOptions#holdAtLeast} has passed, it instead sets the lock to expire then.
+     * {@link LockOptions#holdAtLeast} has passed, others can have the lock only then.
      */
     public CompletableFuture<Void> release() {
         return transport.callbacks().observe(giveBack(minHold));
@@ -227,11 +227,17 @@ public final class Lock implements AutoCloseable {
         releaser.compareAndSet(null, Thread.currentThread());
         tenure.end(Tenure.End.RELEASED);
         Duration rest = hold.minusNanos(transport.nanoTime() - grantedNanos);
-        Call call = rest.toMillis() < 1
-                ? call(key, token, incarnation, "DELETE", tenure.timeout())
-                : call(key, token, incarnation, "PUT", tenure.timeout())
-                        .body(Json.bytes(Json.object().put("ttl", Json.duration(rest))));
-        return transport.giveBack(call, response -> null, keeper::isWithinTtl);
+        Call call = call(key, token, incarnation, "DELETE", tenure.timeout());
+        return transport.giveBack(
+                rest.toMillis() < 1 ? call : call.query("after", Json.duration(rest)),
+                response -> response.code().equals("unknown_parameter") ? renewal(rest) : null,
+                keeper::isWithinTtl);
+    }
+
+    /** What replaces a delayed release at a node of 0.10.0. Remove at floor 12. */
+    private Call renewal(Duration ttl) {
+        return call(key, token, incarnation, "PUT", tenure.timeout())
+                .body(Json.bytes(Json.object().put("ttl", Json.duration(ttl))));
     }
 
     /** Releases the lock as {@link #release} does, and waits for that. An interrupted thread waits too, and stays interrupted. */

@@ -116,6 +116,17 @@ class LockTest {
     }
 
     @Test
+    void when_aNodeCannotDelayARelease_then_theMinimumHoldIsARenewal() throws Exception {
+        try (FakeNode node = new FakeNode(GRANTED, problem(400, "unknown_parameter", "not_applied"), GRANTED);
+                TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {
+            client.lock("job", o -> o.holdAtLeast(Duration.ofHours(1))).close();
+            node.take();
+            assertTrue(node.take().line().startsWith("DELETE /v1/locks/job?token=43&after="));
+            assertTrue(node.take().line().startsWith("PUT /v1/locks/job?token=43&"));
+        }
+    }
+
+    @Test
     void when_theTaskEnds_then_theLockIsReleased_andWhatItThrowsComesOut() throws Exception {
         try (FakeNode node = new FakeNode(GRANTED);
                 TrivetClient client = Clients.of(clock, TIMEOUT, node.uri())) {

@@ -1,5 +1,6 @@
 package io.trivet.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +35,7 @@ class HttpLockTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        node = TestNode.ready(folder);
+        node = TestNode.settled(folder);
     }
 
     private CompletableFuture<HttpResponse<String>> sending(
@@ -95,12 +97,45 @@ class HttpLockTest {
                 record.headers().firstValue("ETag"),
                 send("GET", "/v1/kv/$", "").headers().firstValue("ETag"));
 
-        send("PUT", "/v1/kv/$", "ann works");
+        assertEquals(204, send("PUT", "/v1/kv/$", "ann works", "Kv-Ttl", "keep").statusCode());
         assertEquals("lock_lost", code(409, send("DELETE", "/v1/locks/$?token=" + (token + 1), "")));
         assertEquals(204, send("DELETE", "/v1/locks/$?token=" + token, "").statusCode());
         assertEquals("lock_lost", code(409, send("DELETE", "/v1/locks/$?token=" + token, "")));
         assertEquals("lock_lost", code(409, send("PUT", "/v1/locks/$?token=" + token, "")));
         assertEquals(404, send("GET", "/v1/kv/$", "").statusCode());
+    }
+
+    @Test
+    void when_aKeyIsALock_then_itTakesNoData_andDataIsNoLock() throws Exception {
+        String guard = name + ";token=" + lock("{'ttl':'10m','value':'ann'}");
+        assertEquals("key_is_lock", code(409, send("PUT", "/v1/kv/$", "5")));
+        assertEquals("key_is_lock", code(409, send("PUT", "/v1/kv/$", "5", "Kv-Lock", guard)));
+        assertEquals("ann", send("GET", "/v1/kv/$", "").body());
+
+        send("PUT", "/v1/kv/$/data", "5");
+        assertEquals("not_a_lock", code(409, send("POST", "/v1/locks/$/data", "{'ttl':'10m','wait':'1s'}")));
+    }
+
+    @Test
+    void when_oneApiHasALock_then_theOtherIsRefusedItsName() throws Exception {
+        String etcd = "{'name':'" + Base64.getEncoder().encodeToString(name.getBytes(UTF_8)) + "'}";
+        JsonNode held = json(200, send("POST", "/v3/lock/lock", etcd));
+        assertEquals("lock_of_other_api", code(409, send("POST", "/v1/locks/$", "{'ttl':'10m'}")));
+        json(200, send("POST", "/v3/lock/unlock", "{'key':" + held.get("key") + "}"));
+
+        lock("{'ttl':'10m'}");
+        JsonNode refused = json(400, send("POST", "/v3/lock/lock", etcd));
+        assertTrue(refused.path("message").textValue().contains("the same API"), refused.toString());
+    }
+
+    @Test
+    void when_aLockIsReleasedWithADelay_then_neitherItsHolderNorOthersHaveIt() throws Exception {
+        long token = lock("{'ttl':'10m'}");
+        assertEquals(
+                204, send("DELETE", "/v1/locks/$?after=1h&token=" + token, "").statusCode());
+        assertEquals("lock_held", code(409, send("POST", "/v1/locks/$", "{'ttl':'10m'}")));
+        assertEquals("lock_lost", code(409, send("PUT", "/v1/locks/$?token=" + token, "")));
+        assertEquals("lock_lost", code(409, send("DELETE", "/v1/locks/$?after=2h&token=" + token, "")));
     }
 
     @Test
@@ -111,8 +146,8 @@ class HttpLockTest {
         String lease = json(201, send("POST", "/v1/leases", "{'ttl':'10m'}"))
                 .path("id")
                 .textValue();
-        send("PUT", "/v1/kv/$/" + lease, "cid", "Kv-Lease", lease);
-        String list = "/v1/locks?start=$&end=$%00";
+        send("PUT", "/v1/kv/$/e/" + lease, "cid", "Kv-Lease", lease);
+        String list = "/v1/locks?start=$&end=$0";
         JsonNode locks = json(200, send("GET", list, "")).path("locks");
         assertEquals(List.of("lock", "etcd_election"), locks.findValuesAsText("kind"));
         assertEquals(List.of("ann", "b" + "ä".repeat(127), "cid"), locks.findValuesAsText("value"));
@@ -121,7 +156,7 @@ class HttpLockTest {
         assertEquals(lease, locks.at("/1/holder/lease").textValue());
         assertTrue(locks.at("/0/holder").has("since") && locks.at("/1/holder").has("asked"), locks.toString());
 
-        send("PUT", "/v1/kv/$", "ann works");
+        send("PUT", "/v1/kv/$", "ann works", "Kv-Ttl", "keep");
         JsonNode first = json(200, send("GET", list + "&limit=1&consistency=stale", ""));
         assertTrue(
                 first.path("more").booleanValue() && first.at("/locks/0/holder").has("modified"), first.toString());
@@ -262,6 +297,7 @@ class HttpLockTest {
                 "PUT    | /v1/locks/$         | ``                          | X: x              | missing_parameter",
                 "PUT    | /v1/locks/$?token=1 | {}                          | X: x              | invalid_json",
                 "DELETE | /v1/locks/$?token=x | ``                          | X: x              | invalid_parameter",
+                "DELETE | /v1/locks/$?token=1&after=0s | ``                 | X: x              | invalid_parameter",
                 "PUT    | /v1/kv/$            | x                           | Kv-Lock: a        | invalid_header",
                 "PUT    | /v1/kv/$            | x                           | Kv-Lock: a;token=0 | invalid_header",
             })

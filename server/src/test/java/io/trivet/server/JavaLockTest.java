@@ -240,7 +240,7 @@ class JavaLockTest {
         List<Lock> locks = IntStream.range(0, 30)
                 .mapToObj(i -> client.lock(key + "/" + i, o -> o.lease(lease)))
                 .toList();
-        other.put(locks.get(0).key(), "another value");
+        other.put(locks.get(0).key(), "another value", o -> o.keepTtl());
         for (int renewal = 0; renewal < 4; renewal++) {
             Lock last = lock(Lifetime.LEASE);
             other.delete(key);

@@ -77,7 +77,7 @@ class QuietClientTest {
 
     @Test
     void when_requestsWithShortBodiesOfUnknownLengthWait_then_thereIsMemoryForOthers() throws Exception {
-        assertEquals(201, put("held", "x"));
+        assertEquals(200, node.status("POST", "/v1/locks/held", "{\"ttl\":\"1h\"}"));
         RawHttp2 client = connect();
         for (int waiting = 1; waiting <= 8; waiting++) {
             int stream = 2 * waiting - 1;

@@ -171,7 +171,9 @@ class TokenTest {
                             .body())
                     .get("id")
                     .textValue();
-            assertEquals(201, send(node, ROOT, "PUT", "/v1/kv/a/lock", "held").statusCode());
+            assertEquals(
+                    200,
+                    send(node, ROOT, "POST", "/v1/locks/a/lock", "{'ttl':'1h'}").statusCode());
             CompletableFuture<HttpResponse<String>> waiting = OwnThread.call(
                     () -> send(node, secret, "POST", "/v1/locks/a/lock", "{'lease':'" + lease + "','wait':'50s'}"));
             awaitMetric(node, "trivet_locks_waiting 1");

@@ -79,6 +79,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private final Leases leases;
     private final LongValues values;
     private final Locking locking;
+    private final LockIndex lockIndex;
     private final Tokens tokens;
     private final Quotas quotas;
     private final AppliedOrders orders;
@@ -142,7 +143,6 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         this.quotas = quotas;
         this.orders = orders;
         this.leases = leases;
-        this.locking = new Locking(this, waiters);
         this.database = database;
         this.latest = latest;
         this.values = new LongValues(database);
@@ -152,6 +152,8 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         this.level = published.level();
         this.now = state.wallMillis();
         this.batch = database.batch();
+        this.lockIndex = new LockIndex(database, batch);
+        this.locking = new Locking(this, waiters, lockIndex);
     }
 
     StoreState state() {
@@ -498,7 +500,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
         quotas.replaced(key, previous, row);
         orders.replaced(key, previous, row);
         if (level >= Level.LOCK_INDEX) {
-            LockIndex.replaced(batch, key, previous, row);
+            lockIndex.replaced(key, previous, row);
         }
         changed.put(new KeyBytes(key), new Row(key, row));
     }
@@ -530,7 +532,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     /** Indexes more of the locks from before {@link Level#LOCK_INDEX}. Requires {@link #isWritten}. */
     void indexOlderLocks() {
         if (level >= Level.LOCK_INDEX) {
-            LockIndex.addOlder(database, batch);
+            lockIndex.addOlder();
         }
     }
 
@@ -720,6 +722,7 @@ final class ApplyBatch implements TransactionRun.Records, AutoCloseable {
     private void reset() {
         outcomes.written();
         leases.written();
+        lockIndex.written();
         values.written();
         batch.reset();
         changed.clear();

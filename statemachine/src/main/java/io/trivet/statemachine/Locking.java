@@ -6,6 +6,7 @@ import io.trivet.statemachine.command.Lifetime;
 import io.trivet.statemachine.command.LockRequest;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.expiry.Lease;
+import io.trivet.statemachine.expiry.LockIndex;
 import io.trivet.statemachine.expiry.LockWaiters;
 import io.trivet.statemachine.outcome.Outcome;
 import io.trivet.statemachine.outcome.Outcome.Reason;
@@ -18,26 +19,32 @@ import io.trivet.statemachine.storage.Version;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Grants and renews locks. A lock is a record that only one client can create. A request for a held lock can queue, and
  * gets the lock when its record is deleted. Used on the apply thread, for one {@link ApplyBatch}.
+ *
+ * <p>From {@link Level#RESERVED_LOCK_KEYS} on, a key that is a lock has no other use: it holds no data, and names no queue of etcd's API. The use
+ * that comes second is refused.
  */
 final class Locking {
     private static final byte[] NO_VALUE = {};
 
     private final ApplyBatch batch;
     private final LockWaiters waiters;
+    private final LockIndex index;
 
-    Locking(ApplyBatch batch, LockWaiters waiters) {
+    Locking(ApplyBatch batch, LockWaiters waiters, LockIndex index) {
         this.batch = batch;
         this.waiters = waiters;
+        this.index = index;
     }
 
-    /** Whether the key has a record whose create revision is the fencing token. */
+    /** Whether the key has a record whose create revision is the fencing token, and which is not released. */
     boolean isHeld(byte[] key, long fencingToken) {
         byte[] row = batch.currentRow(key);
-        return row != null && Version.of(row).createRevision() == fencingToken;
+        return row != null && Version.of(row).createRevision() == fencingToken && !RecordCodec.isReleased(row);
     }
 
     /** Whether the deletion of a key would hand it over to a waiter. */
@@ -55,15 +62,19 @@ final class Locking {
             return batch.rejected(Reason.LEASE_NOT_FOUND);
         }
         byte[] row = batch.currentRow(lock.key());
-        if (row == null) {
+        Reason conflict = conflictOfLock(lock.key(), row);
+        if (conflict != null) {
+            waiters.remove(batch.batch(), lock.key(), request.ticket());
+            return batch.rejected(conflict);
+        } else if (row == null) {
             return grant(lock.key(), request);
         }
         Holder holder = RecordCodec.decodeWithoutValue(row).holder();
-        if (holder != null && Arrays.equals(holder.ticket(), request.ticket())) {
+        if (holder != null && !holder.hasReleased() && Arrays.equals(holder.ticket(), request.ticket())) {
             waiters.remove(batch.batch(), lock.key(), request.ticket()); // if it was handed over
             return lacksValue(lock, row)
                     ? takeWithValue(lock.key(), request)
-                    : setExpiry(lock.key(), batch.record(row), request.lifetime(), request.ttl());
+                    : setExpiry(lock.key(), batch.record(row), request.lifetime(), request.ttl(), false);
         } else if (lock.waits()) {
             return waiters.add(batch.batch(), lock.key(), request, batch.token(), time())
                     ? new Outcome.LockQueued(batch.state().revision())
@@ -71,6 +82,30 @@ final class Locking {
         }
         waiters.remove(batch.batch(), lock.key(), request.ticket());
         return new Outcome.LockHeld(batch.state().revision(), batch.withCurrentExpiry(batch.record(row)));
+    }
+
+    /** Why a key with this row cannot be a lock; null if it can. */
+    private @Nullable Reason conflictOfLock(byte[] key, byte @Nullable [] row) {
+        if (batch.level() < Level.RESERVED_LOCK_KEYS) {
+            return null;
+        } else if (row != null && !RecordCodec.isLock(row)) {
+            return Reason.NOT_A_LOCK;
+        }
+        return index.hasQueue(key, batch::currentRow, batch::reportProgress) ? Reason.LOCK_OF_OTHER_API : null;
+    }
+
+    /**
+     * Why a put may not give a key this row; null if it may. Only a put that asks to keep the record's lifetime changes a lock's value: any
+     * other expects the value to outlast the release.
+     */
+    @Nullable Reason conflictOfPut(byte[] key, byte @Nullable [] row, Lifetime lifetime) {
+        if (batch.level() < Level.RESERVED_LOCK_KEYS) {
+            return null;
+        } else if (RecordCodec.isLock(row) && !(lifetime instanceof Lifetime.Kept)) {
+            return Reason.KEY_IS_LOCK;
+        }
+        byte[] queue = LockIndex.queueName(key, row);
+        return queue != null && RecordCodec.isLock(batch.currentRow(queue)) ? Reason.LOCK_OF_OTHER_API : null;
     }
 
     /** Whether {@link #handOver} has left out the request's value, and no put has replaced the record since. */
@@ -88,7 +123,7 @@ final class Locking {
             return new Outcome.OverQuota(batch.state().revision(), refusal.quota());
         }
         KeyRecord record = batch.record(Objects.requireNonNull(batch.currentRow(key)));
-        return setExpiry(key, record, request.lifetime(), request.ttl());
+        return setExpiry(key, record, request.lifetime(), request.ttl(), false);
     }
 
     private Outcome grant(byte[] key, LockRequest request) {
@@ -143,7 +178,7 @@ final class Locking {
         }
         KeyRecord record = batch.record(Objects.requireNonNull(batch.currentRow(renew.key())));
         if (renew.ttlMillis() > 0) {
-            return setExpiry(renew.key(), record, new Lifetime.Ttl(renew.ttlMillis()), renew.ttl());
+            return setExpiry(renew.key(), record, new Lifetime.Ttl(renew.ttlMillis()), renew.ttl(), renew.releases());
         } else if (record.lease() != 0 && batch.token() != null) {
             return batch.rejected(Reason.LOCK_OF_LEASE);
         } else if (record.lease() != 0) {
@@ -151,15 +186,19 @@ final class Locking {
             batch.leases().renew(batch.batch(), lease);
         } else if (record.expiry() != null) {
             return setExpiry(
-                    renew.key(), record, new Lifetime.Ttl(record.expiry().ttlMillis()), ttl(record));
+                    renew.key(), record, new Lifetime.Ttl(record.expiry().ttlMillis()), ttl(record), false);
         }
         return locked(record);
     }
 
-    /** Gives a record a new lifetime that starts now. */
-    private Outcome setExpiry(byte[] key, KeyRecord record, Lifetime lifetime, String ttl) {
+    /**
+     * Gives a record a new lifetime that starts now.
+     *
+     * @param releases as in {@link Command.RenewLock}
+     */
+    private Outcome setExpiry(byte[] key, KeyRecord record, Lifetime lifetime, String ttl, boolean releases) {
         Holder holder =
-                record.holder() == null ? null : new Holder(record.holder().ticket(), ttl);
+                record.holder() == null ? null : new Holder(record.holder().ticket(), ttl, releases);
         KeyRecord changed = batch.leases().timed(record, lifetime, holder);
         byte[] row = RecordCodec.encode(changed);
         if (!batch.hasRoomFor(List.of(new KeyDraft(key, batch.currentRow(key), row)))) {

@@ -426,6 +426,10 @@ final class TransactionRun {
         boolean created = draft.row == null;
         draft.recreated |= created && draft.before != null;
         target.putInto(draft, revision, contentType, value, lifetime);
+        Reason conflict = target.locking().conflictOfPut(key, draft.row, lifetime);
+        if (conflict != null) {
+            throw new RejectedException(conflict);
+        }
         draft.step = ++steps;
         needsCapacity |= RecordCodec.expires(draft.row);
         return created;

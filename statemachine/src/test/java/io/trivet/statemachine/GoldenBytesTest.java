@@ -190,9 +190,9 @@ class GoldenBytesTest {
         requireOutcome("01" + "ff" + "0000000000000009" + "00000004" + "66756c6c", new Outcome.OutOfSpace(9, "full"));
         StoreException tooHigh = assertThrows(
                 StoreException.class,
-                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0c"))));
+                () -> ProposalCodec.decode(ByteBuffer.wrap(hex("03" + CLOCK + "00000001" + "05" + "0d"))));
         assertEquals(
-                "the cluster was raised to level 12, this build understands up to 11: upgrade this node",
+                "the cluster was raised to level 13, this build understands up to 12: upgrade this node",
                 tooHigh.getMessage());
     }
 
@@ -340,6 +340,23 @@ class GoldenBytesTest {
                         + "00000000000003e9" + ticket + "00000002" + "3173" + "00000000" + "00000002" + "76ff",
                 new KeyRecord(
                         9, 7, 2, 0, 0, new ExpiryTime(1_000, 1_001), 0, new Holder(new byte[] {7}, "1s"), "", VALUE));
+    }
+
+    @Test
+    void when_aLockIsReleasedWithADelay_orRefused_then_bytesAreGolden() {
+        requireTimed(
+                "06",
+                "35" + PUT_KEY + number(5) + number(1_000) + "00000002" + "3173",
+                new Command.RenewLock(KEY, 5, 1_000, "1s", true));
+        Holder released = new Holder(new byte[] {7}, "", true);
+        requireRecord(
+                "01" + "01" + "54" + number(9) + number(7) + number(2) + number(1_000) + number(1_001) + "00000001"
+                        + "07" + "00000000" + "00000000" + "00000002" + "76ff",
+                new KeyRecord(9, 7, 2, 0, 0, new ExpiryTime(1_000, 1_001), 0, released, "", VALUE));
+        String refused = "01" + "08" + number(5);
+        requireOutcome(refused + "17" + "00000000", new Outcome.NotPossible(5, Outcome.Reason.KEY_IS_LOCK, 0));
+        requireOutcome(refused + "18" + "00000000", new Outcome.NotPossible(5, Outcome.Reason.NOT_A_LOCK, 0));
+        requireOutcome(refused + "19" + "00000000", new Outcome.NotPossible(5, Outcome.Reason.LOCK_OF_OTHER_API, 0));
     }
 
     /** The entry's version makes a build of level 3 ask to be upgraded. */
@@ -695,7 +712,7 @@ class GoldenBytesTest {
         for (String bytes : List.of("0107" + "0000000000000001" + "01", "0101" + "0000000000000001" + "02")) {
             assertThrows(StoreException.class, () -> OutcomeCodec.decode(ByteBuffer.wrap(hex(bytes))), bytes);
         }
-        String unknownFlag = "010140" + "000000000000000100000000000000010000000000000001" + "00000000" + "00000000";
+        String unknownFlag = "010180" + "000000000000000100000000000000010000000000000001" + "00000000" + "00000000";
         assertThrows(StoreException.class, () -> RecordCodec.decode(hex(unknownFlag)));
         assertThrows(StoreException.class, () -> RecordCodec.decode(hex("0102")));
         assertThrows(StoreException.class, () -> Change.decode(hex("0101" + "0000000000000007" + "00000002" + "6b00")));
@@ -736,7 +753,7 @@ class GoldenBytesTest {
         List<Proposal> wrong = List.of(
                 new Proposal(-1, new Command.Compact(1)),
                 new Proposal(1, new Command.RaiseLevel(1)),
-                new Proposal(1, new Command.RaiseLevel(12)),
+                new Proposal(1, new Command.RaiseLevel(13)),
                 new Proposal(1, writes(new Command.TakeOver(1, Membership.NONE), put(IN))),
                 new Proposal(1, List.of()),
                 new Proposal(1, writes(put(IN), new Command.Compact(1))),

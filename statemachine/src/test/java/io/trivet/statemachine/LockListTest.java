@@ -51,7 +51,7 @@ class LockListTest {
         store = Store.open(folder.resolve("store"), "test", Rows.SMALL);
         apply(new Command.RaiseLevel(Level.LOCK_INDEX - 1));
         if (isIndexed) {
-            apply(new Command.RaiseLevel(Level.NEWEST));
+            apply(new Command.RaiseLevel(Level.LOCK_INDEX));
             apply(NOTHING_IS_OVER);
         }
     }

@@ -48,8 +48,8 @@ class LockWaitersTest {
                 + "00000002" + "3173";
         Path path = folder.resolve("store");
         try (Store store = Store.open(path, "test", Rows.SMALL)) {
-            apply(store, TestLog.put("lock", "held"));
             apply(store, new Command.RaiseLevel(Level.NEWEST));
+            lock(store, 0, false);
             apply(store, new Command.CreateToken("i", "", new byte[] {1}, List.of(), 0, ""));
             apply(store, lock);
             assertEquals("01" + asked, row(store));

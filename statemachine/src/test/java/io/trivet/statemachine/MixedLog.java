@@ -163,7 +163,10 @@ final class MixedLog {
 
     private Command renewLock() {
         HeldLock held = heldLock();
-        return held == null ? commands.ofLocks() : new Command.RenewLock(held.key(), held.fencingToken(), 0, "");
+        boolean releases = store.level() >= Level.DELAYED_RELEASE && random.nextBoolean();
+        return held == null
+                ? commands.ofLocks()
+                : new Command.RenewLock(held.key(), held.fencingToken(), releases ? 700 : 0, "", releases);
     }
 
     private Command changeToken() {

@@ -220,8 +220,10 @@ final class Model {
         long mod = old == null ? 0 : old.modRevision();
         if (!put.condition().holds(mod)) {
             return new Outcome.ConditionFailed(revision, mod);
-        } else if (leases.isEnded(put.lifetime())) {
-            return new Outcome.NotPossible(revision, Outcome.Reason.LEASE_NOT_FOUND, 0);
+        }
+        Outcome.Reason refusal = locks.refusal(put.key(), put.lifetime(), old);
+        if (refusal != null) {
+            return new Outcome.NotPossible(revision, refusal, 0);
         }
         Quota exceeded = quotas.exceededBy(put.key(), put.value());
         if (exceeded != null) {
@@ -246,6 +248,7 @@ final class Model {
 
     private Outcome expire(Command.Expire expire) {
         tokens.expire();
+        locks.hasIndexedOlder |= level >= 8;
         List<byte[]> over = new ArrayList<>();
         for (byte[] key : expire.keys()) {
             KeyRecord record = readAt(key, revision);

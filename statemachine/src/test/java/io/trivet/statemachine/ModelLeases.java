@@ -50,7 +50,9 @@ final class ModelLeases {
     }
 
     ExpiryTime ownExpiry(KeyRecord record) {
-        return record.expiry() == null || record.holder() == null ? record.expiry() : renewed(record.expiry());
+        return record.expiry() == null || record.holder() == null || ModelLocks.isReleased(record)
+                ? record.expiry()
+                : renewed(record.expiry());
     }
 
     long end(ExpiryTime expiry) {

@@ -33,13 +33,54 @@ final class ModelLocks {
     private final Model model;
     private final Map<ByteBuffer, List<Waiter>> queues = new TreeMap<>();
 
+    /** Whether the store knows the queues from before level 8. One expiry indexes all that these logs have. */
+    boolean hasIndexedOlder;
+
     ModelLocks(Model model) {
         this.model = model;
     }
 
     boolean isHeld(byte[] key, long token) {
         KeyRecord record = model.readAt(key, model.revision);
-        return record != null && record.createRevision() == token;
+        return record != null && record.createRevision() == token && !isReleased(record);
+    }
+
+    static boolean isReleased(KeyRecord record) {
+        return record.holder() != null && record.holder().hasReleased();
+    }
+
+    /** Why a put is refused, or null. Locks count as they were before its transaction. */
+    Outcome.Reason refusal(byte[] key, Lifetime lifetime, KeyRecord replaced) {
+        if (model.leases.isEnded(lifetime)) {
+            return Outcome.Reason.LEASE_NOT_FOUND;
+        } else if (model.level < 12) {
+            return null;
+        } else if (replaced != null && replaced.holder() != null && !lifetime.equals(Lifetime.KEPT)) {
+            return Outcome.Reason.KEY_IS_LOCK;
+        }
+        long lease = model.leases.lease(lifetime, replaced);
+        boolean isTaken = model.keys.keySet().stream().map(ByteBuffer::array).anyMatch(name -> {
+            KeyRecord record = model.readAt(name, model.revision);
+            return record != null && record.holder() != null && Arrays.equals(key, queueKey(name, lease));
+        });
+        return isTaken ? Outcome.Reason.LOCK_OF_OTHER_API : null;
+    }
+
+    /** The key with which a client of etcd's API queues for a name. */
+    static byte[] queueKey(byte[] name, long lease) {
+        byte[] end = TestLog.key("/" + Long.toHexString(lease));
+        return ByteBuffer.allocate(name.length + end.length).put(name).put(end).array();
+    }
+
+    private boolean hasQueue(byte[] name) {
+        return model.leases.leases.keySet().stream().anyMatch(lease -> {
+            byte[] key = queueKey(name, lease);
+            KeyRecord record = model.readAt(key, model.revision);
+            return record != null
+                    && record.lease() == lease
+                    && (hasIndexedOlder
+                            || model.keys.get(ByteBuffer.wrap(key)).getLast().level() >= 8);
+        });
     }
 
     Outcome lock(Command.Lock lock) {
@@ -49,7 +90,11 @@ final class ModelLocks {
         }
         KeyRecord record = model.readAt(lock.key(), model.revision);
         Quota exceeded = model.quotas.exceededBy(lock.key(), request.value());
-        if (record == null && exceeded != null) {
+        boolean isData = record != null && record.holder() == null;
+        if (model.level >= 12 && (isData || hasQueue(lock.key()))) {
+            remove(lock.key(), request.ticket());
+            return rejected(isData ? Outcome.Reason.NOT_A_LOCK : Outcome.Reason.LOCK_OF_OTHER_API);
+        } else if (record == null && exceeded != null) {
             return new Outcome.OverQuota(model.revision, exceeded);
         } else if (record == null) {
             model.revision++;
@@ -57,7 +102,9 @@ final class ModelLocks {
                     withLifetime(first(request), request.lifetime(), new Holder(request.ticket(), request.ttl()));
             model.add(lock.key(), 0, Kind.PUT, mine);
             return locked(mine);
-        } else if (record.holder() != null && Arrays.equals(record.holder().ticket(), request.ticket())) {
+        } else if (!isData
+                && !isReleased(record)
+                && Arrays.equals(record.holder().ticket(), request.ticket())) {
             remove(lock.key(), request.ticket());
             if (model.level >= 11
                     && record.version() == 1
@@ -170,7 +217,7 @@ final class ModelLocks {
                     renew.ttlMillis() != 0 ? renew.ttlMillis() : record.expiry().ttlMillis();
             String text = renew.ttlMillis() != 0 ? renew.ttl() : ttl(record);
             Holder holder =
-                    record.holder() == null ? null : new Holder(record.holder().ticket(), text);
+                    record.holder() == null ? null : new Holder(record.holder().ticket(), text, renew.releases());
             record = withLifetime(record, new Lifetime.Ttl(ttl), holder);
             model.replace(renew.key(), record);
         }
@@ -202,6 +249,8 @@ final class ModelLocks {
     static boolean same(Holder a, Holder b) {
         return a == null || b == null
                 ? a == b
-                : Arrays.equals(a.ticket(), b.ticket()) && a.ttl().equals(b.ttl());
+                : Arrays.equals(a.ticket(), b.ticket())
+                        && a.ttl().equals(b.ttl())
+                        && a.hasReleased() == b.hasReleased();
     }
 }

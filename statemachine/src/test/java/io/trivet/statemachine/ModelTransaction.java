@@ -34,6 +34,9 @@ final class ModelTransaction {
 
     private boolean isLarge;
 
+    /** Why the last put is refused; null if it is not. */
+    private Outcome.Reason refusal;
+
     ModelTransaction(Model model) {
         this.model = model;
         for (ByteBuffer key : model.keys.keySet()) {
@@ -129,9 +132,7 @@ final class ModelTransaction {
 
     private Object apply(Operation operation) {
         Object result = done(operation);
-        return operation.isWrite() && !(result instanceof Outcome.Reason) && model.leases.isEnded(operation.lifetime())
-                ? Outcome.Reason.LEASE_NOT_FOUND
-                : result;
+        return refusal == null ? result : refusal;
     }
 
     private Object done(Operation operation) {
@@ -252,6 +253,7 @@ final class ModelTransaction {
     }
 
     private boolean put(byte[] key, String contentType, byte[] value, Lifetime lifetime) {
+        refusal = model.locks.refusal(key, lifetime, now.get(key));
         boolean created = !now.containsKey(key);
         if (created && before.containsKey(key)) {
             recreated.add(key);

@@ -181,8 +181,10 @@ final class RandomCommands {
     Command ofLocks() {
         byte[] key = KEYS.get(random.nextInt(3));
         byte[] ticket = {(byte) random.nextInt(5)};
-        int kind = random.nextInt(10);
-        if (kind < 6) {
+        int kind = random.nextInt(11);
+        if (kind == 10) {
+            return joinEtcdQueue(random.nextBoolean() ? key : ModelLocks.queueKey(key, lease()));
+        } else if (kind < 6) {
             long ttl = 1L + random.nextInt(9_000);
             boolean leased = random.nextInt(4) == 0;
             LockRequest request = new LockRequest(
@@ -196,7 +198,14 @@ final class RandomCommands {
             return new Command.KeepWaiting(List.of(new LockTicket(key, ticket), new LockTicket(key, new byte[] {1})));
         }
         boolean same = random.nextBoolean();
-        return new Command.RenewLock(key, lockToken(), same ? 0 : 700, same ? "" : "0.7 s");
+        boolean releases = !same && level >= Level.DELAYED_RELEASE && random.nextBoolean();
+        return new Command.RenewLock(key, lockToken(), same ? 0 : 700, same ? "" : "0.7 s", releases);
+    }
+
+    private Command joinEtcdQueue(byte[] name) {
+        long lease = lease();
+        return new Command.Put(
+                ModelLocks.queueKey(name, lease), value(), "", Condition.ALWAYS, new Lifetime.OfLease(lease));
     }
 
     /** Mostly one of the latest, which may have ended. */

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * grant TTL [id N]     renew lease N     end lease N     expire
  *                                             leases are numbered from 1; the last ends what is over, as a leader does
  * lock K WHO L [wait]                         asks for a lock, or says that it is still wanted; the value is WHO
- * waits K WHO     extend K R [TTL]     while K R put …
+ * waits K WHO     extend K R [TTL]     release K R AFTER     while K R put …
  *                                             R is the token; the last is any command, applied while the lock is held
  * once ID put …                               any command, once
  * token ID [ttl N] read|write prefix|key NAME …     change ID read|write prefix|key NAME …     revoke ID     tokens
@@ -242,6 +242,7 @@ final class Script {
             case "waits" -> new Command.KeepWaiting(List.of(new LockTicket(words.bytes(), words.bytes())));
             case "extend" ->
                 new Command.RenewLock(words.bytes(), words.number(), words.hasNext() ? words.number() : 0, "");
+            case "release" -> new Command.RenewLock(words.bytes(), words.number(), words.number(), "", true);
             case "token" -> {
                 String id = words.next();
                 long ttl = words.skip("ttl") ? words.number() : 0;

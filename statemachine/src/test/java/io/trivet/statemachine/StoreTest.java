@@ -393,14 +393,14 @@ class StoreTest {
         open().close();
         try (Database database = Database.open(folder.resolve("store"), Rows.SMALL);
                 Batch batch = database.batch()) {
-            batch.put(Family.META, key("format"), new byte[] {0, 0, 0, 13});
+            batch.put(Family.META, key("format"), new byte[] {0, 0, 0, 14});
             database.write(batch);
             database.flush();
         }
         StoreException refusal = assertThrows(StoreException.class, this::open);
         assertEquals(
                 "the store in " + folder.resolve("store")
-                        + " has format version 13, this build reads up to 12: upgrade this node",
+                        + " has format version 14, this build reads up to 13: upgrade this node",
                 refusal.getMessage());
     }
 

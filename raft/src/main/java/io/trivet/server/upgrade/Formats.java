@@ -25,7 +25,7 @@ public record Formats(String release, int level, int directory, int store, int b
             new Formats("0.8.0", 9, 3, 10, 1, 1),
             new Formats("0.9.0", 10, 3, 11, 1, 1),
             new Formats("0.10.0", 11, 3, 12, 1, 1),
-            new Formats("0.11.0", 11, 3, 12, 1, 1));
+            new Formats("0.11.0", 12, 3, 13, 1, 1));
 
     static Formats of(String release) {
         return ALL.stream()

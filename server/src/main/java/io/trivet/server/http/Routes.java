@@ -93,7 +93,6 @@ final class Routes {
         "prefix", "start", "end", "limit", "consistency", "max_stale", "timeout"
     };
     private static final String[] WHICH_USAGE = {"prefix", "depth", "limit", "consistency", "max_stale", "timeout"};
-    private static final String[] WHICH_LOCK = {"token", "timeout"};
     private static final String GET = "/get";
     private static final String SET = "/set";
     private static final String LIST = "/v1/kv";
@@ -199,10 +198,10 @@ final class Routes {
                         .headers(IDEMPOTENCY_KEY)
                         .body(BodyLimit.ofSet(limits)),
                 write("PUT", LOCKED_KEY, Rule.WRITE_KEY, lock::renew)
-                        .query(WHICH_LOCK)
+                        .query("token", "timeout")
                         .headers(IDEMPOTENCY_KEY),
                 write("DELETE", LOCKED_KEY, Rule.WRITE_KEY, lock::unlock)
-                        .query(WHICH_LOCK)
+                        .query("token", "after", "timeout")
                         .headers(IDEMPOTENCY_KEY),
                 read(TOKENS, Rule.ADMIN, token::list).query("timeout"),
                 tokenCreation(token),

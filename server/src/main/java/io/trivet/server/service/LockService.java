@@ -13,6 +13,7 @@ import io.trivet.statemachine.command.Command;
 import io.trivet.statemachine.command.Command.KeepWaiting.LockTicket;
 import io.trivet.statemachine.command.Comparison;
 import io.trivet.statemachine.command.KeyBytes;
+import io.trivet.statemachine.command.Level;
 import io.trivet.statemachine.command.Operation;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
@@ -237,6 +238,16 @@ public final class LockService implements AutoCloseable {
                         key, Comparison.Field.CREATE_REVISION, Comparison.Relation.EQUAL, fencingToken)),
                 List.of(new Operation.Delete(key)),
                 List.of());
+    }
+
+    /**
+     * Returns a command that releases a lock, and keeps others out for a time. Until the cluster has the level for that, it is an ordinary
+     * renewal, which a new leader restarts.
+     *
+     * @param delay the time as the client wrote it
+     */
+    public Command unlockAfter(byte[] key, long fencingToken, long delayMillis, String delay) {
+        return new Command.RenewLock(key, fencingToken, delayMillis, delay, store.level() >= Level.DELAYED_RELEASE);
     }
 
     /** Fails all waiting requests, so that their clients try another node, and refuses new ones. */

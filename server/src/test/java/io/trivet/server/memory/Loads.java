@@ -166,7 +166,7 @@ final class Loads {
 
         String waiter = "{'ttl':'60s','wait':'60s','value':'%s'}";
         add("long keys", http("GET /v1/locks", "/v1/locks?prefix=locks/&limit=1000"));
-        add("long key", http("POST /v1/locks/{key}", "/v1/locks/" + KEY, "{'ttl':'24h'}"));
+        add("long key", http("POST /v1/locks/{key}", "/v1/locks/l" + KEY, "{'ttl':'24h'}"));
         add(
                 "waiter",
                 http("POST /v1/locks/{key}", "/v1/locks/held", waiter.formatted(""))

@@ -101,8 +101,9 @@ class LargeResultsTest {
             }
         };
         log.apply(List.of(new Command.RaiseLevel(Level.NEWEST)));
+        byte[] large = "x".repeat(1_400_000).getBytes(StandardCharsets.UTF_8);
         log.apply(List.of(
-                new Command.Put(LARGE, "x".repeat(1_400_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS),
+                new Command.Lock(LARGE, new LockRequest(LARGE, large, "", new Lifetime.Ttl(60_000), "60s"), false),
                 new Command.Put(SMALL, "x".repeat(2_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS)));
         use(new StoreAccess(
                 SystemScheduler.INSTANCE,
@@ -241,7 +242,7 @@ class LargeResultsTest {
         Operation get = new Operation.Get(LARGE);
         Stream<Command> transactions = Stream.of(
                         get,
-                        new Operation.Put(LARGE, SMALL, "", Lifetime.FOREVER, Set.of(Operation.Option.RETURN_PREVIOUS)),
+                        new Operation.Put(LARGE, SMALL, "", Lifetime.KEPT, Set.of(Operation.Option.RETURN_PREVIOUS)),
                         new Operation.Delete(LARGE, true),
                         new Operation.DeleteRange(KeyRange.ALL, 0, true),
                         new Operation.ListRange(KeyRange.ALL, 10, false, true),
@@ -285,8 +286,8 @@ class LargeResultsTest {
         fillResponses();
         CompletableFuture<Outcome> write = write(new Operation.Get(LARGE));
         CompletableFuture<Boolean> room = awaitReservation(1_400_000);
-        log.apply(List.of(
-                new Command.Put(LARGE, "x".repeat(1_500_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS)));
+        log.apply(List.of(new Command.Put(
+                LARGE, "x".repeat(1_500_000).getBytes(StandardCharsets.UTF_8), "", Condition.ALWAYS, Lifetime.KEPT)));
 
         room.complete(true);
 

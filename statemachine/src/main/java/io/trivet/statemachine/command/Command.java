@@ -348,8 +348,10 @@ public sealed interface Command {
      * @param fencingToken the create revision that the lock's record must have
      * @param ttlMillis the new TTL, or 0 to keep the current one
      * @param ttl the TTL as the client wrote it, to be echoed
+     * @param releases whether the holder gives the lock up, so that it is free after the new TTL. Nothing restarts that TTL, not even a new
+     *     leader. Ignored without a new TTL
      */
-    record RenewLock(byte[] key, long fencingToken, long ttlMillis, String ttl) implements Command {
+    record RenewLock(byte[] key, long fencingToken, long ttlMillis, String ttl, boolean releases) implements Command {
         public RenewLock {
             Valid.key(key);
             Valid.counters(fencingToken, ttlMillis);
@@ -357,18 +359,30 @@ public sealed interface Command {
 
         static final int KIND = 15;
 
+        /** A renewal with the same fields, which {@link #releases}. */
+        static final int KIND_RELEASING = 53;
+
+        /** Renews a lock that its holder keeps. */
+        public RenewLock(byte[] key, long fencingToken, long ttlMillis, String ttl) {
+            this(key, fencingToken, ttlMillis, ttl, false);
+        }
+
         @Override
         public void write(ByteWriter out) {
-            out.unsignedByte(KIND)
+            out.unsignedByte(releases ? KIND_RELEASING : KIND)
                     .key(key)
                     .counter(fencingToken)
                     .counter(ttlMillis)
                     .text(ttl);
         }
 
+        static RenewLock read(ByteReader in, boolean releases) {
+            return new RenewLock(in.key(), in.counter(), in.counter(), in.text(), releases);
+        }
+
         @Override
         public int level() {
-            return Level.EXPIRY;
+            return releases ? Level.DELAYED_RELEASE : Level.EXPIRY;
         }
     }
 

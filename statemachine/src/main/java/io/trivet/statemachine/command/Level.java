@@ -133,6 +133,12 @@ public final class Level {
     /** Writes wait while a member reclaims space. A leader of a lower level can only refuse them. */
     public static final int ROOM = 11;
 
+    /** A key that is a lock holds no data, and names no queue of etcd's API. */
+    public static final int RESERVED_LOCK_KEYS = 12;
+
+    /** A {@link Command.RenewLock} can release its lock, whose last TTL no new leader restarts. */
+    public static final int DELAYED_RELEASE = 12;
+
     /** The level of the release before. No member supports less. */
     public static final int FLOOR = 11;
 
@@ -140,7 +146,7 @@ public final class Level {
     public static final String FLOOR_RELEASE = "0.10.0";
 
     /** The highest level that this build supports. */
-    public static final int NEWEST = LASTING_KEYS;
+    public static final int NEWEST = RESERVED_LOCK_KEYS;
 
     private Level() {}
 }

@@ -183,7 +183,8 @@ public final class ProposalCodec {
             case Command.Transaction.KIND_LARGE -> Command.Transaction.readLarge(in);
             case Command.Lock.KIND -> Command.Lock.read(in);
             case Command.KeepWaiting.KIND -> Command.KeepWaiting.read(in);
-            case Command.RenewLock.KIND -> new Command.RenewLock(in.key(), in.counter(), in.counter(), in.text());
+            case Command.RenewLock.KIND -> Command.RenewLock.read(in, false);
+            case Command.RenewLock.KIND_RELEASING -> Command.RenewLock.read(in, true);
             case Command.GrantLease.KIND -> new Command.GrantLease(in.counter(), in.text());
             case Command.GrantLease.KIND_WITH_ID -> Command.GrantLease.readWithId(in);
             case Command.RenewLease.KIND -> new Command.RenewLease(in.counter());

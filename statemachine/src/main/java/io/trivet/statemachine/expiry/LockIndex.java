@@ -13,14 +13,18 @@ import io.trivet.statemachine.storage.RowSource;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of {@code meta} that index the locks: the keys of Trivet's locks, and the keys in the queues of etcd's locks
  * and elections. They are written from {@link Level#LOCK_INDEX} on. Older locks are added in steps, each of which
- * examines some of the records that expire; until the last step the index is incomplete. Stateless.
+ * examines some of the records that expire; until the last step the index is incomplete. An instance writes the index into
+ * one batch, on the apply thread. The static methods read it, on any thread.
  */
 public final class LockIndex {
     private static final byte LOCK = 11;
@@ -33,37 +37,90 @@ public final class LockIndex {
     private static final byte[] PROGRESS = {'l', 'o', 'c', 'k', 's'};
 
     private static final byte[] NONE = {};
+    private static final char AFTER_SLASH = '/' + 1;
 
     /** The limits of one step, which blocks writes. */
     private static final int MAX_STEP_ROWS = 2_000;
 
     private static final long MAX_STEP_BYTES = 8 << 20;
 
-    private LockIndex() {}
+    private final Database database;
+    private final Batch batch;
+
+    /** The queue keys that the batch indexes, and the database may lack. */
+    private final NavigableSet<byte[]> unwritten = new TreeSet<>(Arrays::compareUnsigned);
+
+    public LockIndex(Database database, Batch batch) {
+        this.database = database;
+        this.batch = batch;
+    }
 
     /** Updates the index for a change of a key's record. */
-    public static void replaced(Batch batch, byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
-        if (isLock(before) && !isLock(after)) {
+    public void replaced(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
+        if (RecordCodec.isLock(before) && !RecordCodec.isLock(after)) {
             batch.delete(Family.META, Meta.rowKey(LOCK, key));
         }
         if (queueLease(key, before) != 0 && queueLease(key, after) == 0) {
             batch.delete(Family.META, Meta.rowKey(QUEUE_KEY, key));
         }
-        add(batch, key, after); // even if it was a lock before, as the index may lack it
+        add(key, after); // even if it was a lock before, as the index may lack it
     }
 
-    private static void add(Batch batch, byte[] key, byte @Nullable [] row) {
-        if (isLock(row)) {
+    private void add(byte[] key, byte @Nullable [] row) {
+        if (RecordCodec.isLock(row)) {
             batch.put(Family.META, Meta.rowKey(LOCK, key), NONE);
         }
         long lease = queueLease(key, row);
         if (lease != 0) {
             Meta.putNumber(batch, Meta.rowKey(QUEUE_KEY, key), lease);
+            unwritten.add(key);
         }
     }
 
-    private static boolean isLock(byte @Nullable [] row) {
-        return row != null && RecordCodec.isLock(row);
+    /** Called once the batch is written to the database. */
+    public void written() {
+        unwritten.clear();
+    }
+
+    /**
+     * Whether any client is in the etcd queue of a name. The result does not depend on when the batch is written. Takes one seek for each
+     * directory right below the name that has other queues.
+     *
+     * @param currentRow returns a key's row, including the batch's changes
+     * @param progress called for each row of the index
+     */
+    public boolean hasQueue(byte[] name, Function<byte[], byte @Nullable []> currentRow, Runnable progress) {
+        Predicate<byte[]> isQueued = key -> Arrays.equals(name, queueName(key, currentRow.apply(key)));
+        byte[] first = followedBy(name, name.length, '/');
+        byte[] end = followedBy(name, name.length, AFTER_SLASH);
+        try (Cursor rows = database.rows(Family.META, Meta.rowKey(QUEUE_KEY, first), Meta.rowKey(QUEUE_KEY, end))) {
+            while (rows.hasRow()) {
+                progress.run();
+                byte[] key = Arrays.copyOfRange(rows.key(), 1, rows.key().length);
+                int slash = new String(key, StandardCharsets.ISO_8859_1).indexOf('/', first.length);
+                if (slash >= 0) {
+                    rows.seek(Meta.rowKey(QUEUE_KEY, followedBy(key, slash, AFTER_SLASH)));
+                } else if (isQueued.test(key)) {
+                    return true;
+                } else {
+                    rows.next();
+                }
+            }
+        }
+        return unwritten.subSet(first, end).stream().anyMatch(isQueued);
+    }
+
+    /** The first bytes of a key, and one more. */
+    private static byte[] followedBy(byte[] key, int length, char last) {
+        byte[] bytes = Arrays.copyOf(key, length + 1);
+        bytes[length] = (byte) last;
+        return bytes;
+    }
+
+    /** The name of the etcd queue that a record is in; null if it is in none. */
+    public static byte @Nullable [] queueName(byte[] key, byte @Nullable [] row) {
+        long lease = queueLease(key, row);
+        return lease == 0 ? null : Arrays.copyOf(key, queueNameLength(key, lease));
     }
 
     /** The lease of a record that is in an etcd queue, otherwise 0. */
@@ -84,8 +141,8 @@ public final class LockIndex {
         return slash >= 0 && Arrays.equals(key, slash, key.length, end, 0, end.length) ? slash : -1;
     }
 
-    /** Indexes the next older locks in a batch, if any may be missing. All applied entries must be in the database. */
-    public static void addOlder(Database database, Batch batch) {
+    /** Indexes the next older locks, if any may be missing. All applied entries must be in the database. */
+    public void addOlder() {
         byte[] from = database.get(Family.META, PROGRESS);
         if (from != null && from.length == 0) {
             return;
@@ -96,7 +153,7 @@ public final class LockIndex {
                 byte[] key = ExpiryRows.recordKey(rows.key());
                 byte[] row = key == null ? null : database.get(Family.LATEST, key);
                 if (key != null && row != null) {
-                    add(batch, key, row);
+                    add(key, row);
                     bytes += key.length + row.length;
                 }
             }
@@ -142,13 +199,13 @@ public final class LockIndex {
 
     /** Whether the index has the rows that a record needs. */
     static boolean has(View view, byte[] key, byte[] row) {
-        return (!isLock(row) || view.get(Family.META, Meta.rowKey(LOCK, key)) != null)
+        return (!RecordCodec.isLock(row) || view.get(Family.META, Meta.rowKey(LOCK, key)) != null)
                 && (queueLease(key, row) == 0 || view.get(Family.META, Meta.rowKey(QUEUE_KEY, key)) != null);
     }
 
     /** Whether each row of the index has a matching record. */
     static boolean hasOnlyLocks(View view) {
-        return visitLocks(view, KeyRange.ALL, key -> isLock(view.get(Family.LATEST, key)))
+        return visitLocks(view, KeyRange.ALL, key -> RecordCodec.isLock(view.get(Family.LATEST, key)))
                 && visitQueueKeys(
                         view, KeyRange.ALL, (key, lease) -> queueLease(key, view.get(Family.LATEST, key)) == lease);
     }

@@ -124,7 +124,13 @@ public sealed interface Outcome {
         /** The prefix has no quota. */
         QUOTA_NOT_FOUND,
         /** The limit on the number of quotas is reached. */
-        TOO_MANY_QUOTAS
+        TOO_MANY_QUOTAS,
+        /** A write would store data at the key of a lock, whose release would delete it. */
+        KEY_IS_LOCK,
+        /** The key of a requested lock has an ordinary record. */
+        NOT_A_LOCK,
+        /** A lock and a queue of etcd's API would have the same name, and neither would exclude the other. */
+        LOCK_OF_OTHER_API
     }
 
     /**

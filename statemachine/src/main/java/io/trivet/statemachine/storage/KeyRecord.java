@@ -38,8 +38,13 @@ public record KeyRecord(
      *
      * @param ticket the ticket of the request that got the lock
      * @param ttl the lock's TTL as the client wrote it; empty when it has a lease
+     * @param hasReleased whether the holder has given the lock up. It then only keeps others out until it expires
      */
-    public record Holder(byte[] ticket, String ttl) {}
+    public record Holder(byte[] ticket, String ttl, boolean hasReleased) {
+        public Holder(byte[] ticket, String ttl) {
+            this(ticket, ttl, false);
+        }
+    }
 
     /** Returns a copy with an empty value. */
     public KeyRecord withoutValue() {
@@ -56,9 +61,9 @@ public record KeyRecord(
                 NONE);
     }
 
-    /** The record's own effective expiry. A new leader renews locks, but no other records. */
+    /** The record's own effective expiry. A new leader renews locks that are not released, but no other records. */
     public @Nullable ExpiryTime expiryAt(ClusterTime time) {
-        return holder == null || expiry == null ? expiry : time.renewed(expiry);
+        return holder == null || holder.hasReleased() || expiry == null ? expiry : time.renewed(expiry);
     }
 
     /** Returns a copy with another expiry, or with none. */

@@ -29,7 +29,9 @@ public final class RecordCodec {
     private static final int HAS_LEASE = 8;
     private static final int HAS_HOLDER = 16;
     private static final int VALUE_APART = 32;
-    private static final int FLAGS = HAS_ORDINAL | HAS_TIME | HAS_EXPIRY | HAS_LEASE | HAS_HOLDER | VALUE_APART;
+    private static final int RELEASED = 64;
+    private static final int FLAGS =
+            HAS_ORDINAL | HAS_TIME | HAS_EXPIRY | HAS_LEASE | HAS_HOLDER | VALUE_APART | RELEASED;
     private static final byte[] NONE = {};
     private static final int FLAGS_AT = 2;
     private static final int ORDINAL_AT = VERSION_BYTES - Integer.BYTES;
@@ -79,7 +81,8 @@ public final class RecordCodec {
                 | (record.modifiedMillis() > 0 ? HAS_TIME : 0)
                 | (expiry != null ? HAS_EXPIRY : 0)
                 | (record.lease() > 0 ? HAS_LEASE : 0)
-                | (holder != null ? HAS_HOLDER : 0);
+                | (holder != null ? HAS_HOLDER : 0)
+                | (holder != null && holder.hasReleased() ? RELEASED : 0);
         out.unsignedByte(VERSION)
                 .unsignedByte(RECORD)
                 .unsignedByte(flags)
@@ -138,7 +141,7 @@ public final class RecordCodec {
                 modifiedMillis,
                 (flags & HAS_EXPIRY) == 0 ? null : ExpiryTime.read(in),
                 (flags & HAS_LEASE) == 0 ? 0 : in.counter(),
-                (flags & HAS_HOLDER) == 0 ? null : new Holder(in.key(), in.text()),
+                (flags & HAS_HOLDER) == 0 ? null : new Holder(in.key(), in.text(), (flags & RELEASED) != 0),
                 in.text(),
                 value == null ? in.bytes() : value);
         if (value != null) {
@@ -229,9 +232,14 @@ public final class RecordCodec {
         return row != null && (row[FLAGS_AT] & (HAS_EXPIRY | HAS_LEASE)) != 0;
     }
 
-    /** Whether a row's record is a lock. */
-    public static boolean isLock(byte[] row) {
-        return (row[FLAGS_AT] & HAS_HOLDER) != 0;
+    /** Whether a row's record is a lock; false for null. */
+    public static boolean isLock(byte @Nullable [] row) {
+        return row != null && (row[FLAGS_AT] & HAS_HOLDER) != 0;
+    }
+
+    /** Whether a row's record is a lock whose holder {@linkplain Holder#hasReleased has released} it. */
+    public static boolean isReleased(byte[] row) {
+        return (row[FLAGS_AT] & RELEASED) != 0;
     }
 
     /** Reads the version fields at the start of a row. */

@@ -253,10 +253,10 @@ class BackupFileTest {
                         + " newer one",
                 requireRefused("newer backup"));
         List<String> newer = new ArrayList<>(HEADER);
-        newer.set(1, "store-format 13");
+        newer.set(1, "store-format 14");
         forge(newer, List.of(), "");
         assertEquals(
-                file + " has store-format version 13, this build reads up to 12: upgrade this node",
+                file + " has store-format version 14, this build reads up to 13: upgrade this node",
                 requireRefused("newer store"));
     }
 

@@ -133,7 +133,7 @@ final class FileObject {
         if (value.length > MAX_VALUE_BYTES) {
             throw wrong("the value has more than 16 MiB, which no node accepts");
         }
-        // Consul keeps the key of a released lock, with a LockIndex. Here, any record holds the lock of its key.
+        // Consul keeps the key of a released lock, with a LockIndex. Here, a key with a record cannot be locked.
         boolean hasOwner = isTrue("lock")
                 || namesOwner("lease")
                 || namesOwner("session")

@@ -95,7 +95,7 @@ final class Importer {
             }
         } catch (TrivetException e) {
             boolean isTooMuch = e.status() == 400 || e.status() == 413 || e.status() == 414;
-            if (!isTooMuch) {
+            if (!isTooMuch && !e.code().equals("key_is_lock")) {
                 throw e;
             } else if (records.size() == 1) {
                 report.add(records.get(0), Outcome.REFUSED);

@@ -24,7 +24,9 @@ record WriteEffects(Store store) {
     boolean isHolder(Command.Lock lock) {
         KeyRecord record = first(KeyRange.ofKey(lock.key()));
         KeyRecord.Holder holder = record == null ? null : record.holder();
-        return holder != null && Arrays.equals(holder.ticket(), lock.request().ticket());
+        return holder != null
+                && !holder.hasReleased()
+                && Arrays.equals(holder.ticket(), lock.request().ticket());
     }
 
     /** Whether a write that puts nothing would delete or renew anything. Nested comparisons are not evaluated. */
@@ -54,7 +56,9 @@ record WriteEffects(Store store) {
 
     private boolean isHeld(@Nullable HeldLock lock) {
         KeyRecord record = lock == null ? null : first(KeyRange.ofKey(lock.key()));
-        return lock == null || (record != null && record.createRevision() == lock.fencingToken());
+        boolean isReleased =
+                record != null && record.holder() != null && record.holder().hasReleased();
+        return lock == null || (record != null && record.createRevision() == lock.fencingToken() && !isReleased);
     }
 
     /** The first record of a range, without its value; null if there is none. */

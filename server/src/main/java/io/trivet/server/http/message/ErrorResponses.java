@@ -194,6 +194,26 @@ public final class ErrorResponses {
                         which + "would replace a record at its new key; try again");
             case LEASE_NOT_FOUND -> leaseNotFound().problem();
             case LOCK_LOST -> lostLock(412);
+            case KEY_IS_LOCK ->
+                new Problem(
+                        409,
+                        "key_is_lock",
+                        "The key is a lock",
+                        "the key is a lock, whose release would delete the value; keep the data at another key,"
+                                + " or keep the TTL to change the lock's own value");
+            case NOT_A_LOCK ->
+                new Problem(
+                        409,
+                        "not_a_lock",
+                        "The key is not a lock",
+                        "the key has an ordinary record; give the lock a key of its own");
+            case LOCK_OF_OTHER_API ->
+                new Problem(
+                        409,
+                        "lock_of_other_api",
+                        "The other API has a lock of this name",
+                        "a Trivet lock and an etcd lock or election, whose keys are NAME/LEASE, cannot have the same name;"
+                                + " clients that share a lock must use the same API");
             case TOO_MANY_WAITERS ->
                 new Problem(503, "overloaded", "The cluster is overloaded", "too many requests wait for locks");
             case LEASE_FULL ->

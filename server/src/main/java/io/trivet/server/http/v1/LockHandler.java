@@ -141,10 +141,13 @@ public final class LockHandler {
     }
 
     public CompletableFuture<Response> unlock(Request request) {
-        Command unlock = LockService.unlock(request.key(), request.fencingToken());
+        String after = request.parameters().text("after");
+        Command unlock = after == null
+                ? LockService.unlock(request.key(), request.fencingToken())
+                : locks.unlockAfter(request.key(), request.fencingToken(), Lifetimes.ttlMillis("after", after), after);
         return writes.write(request, unlock).thenApply(result -> {
             Map<String, String> headers = new LinkedHashMap<>();
-            if (!((Outcome.Transacted) requireDone(result, headers)).succeeded()) {
+            if (requireDone(result, headers) instanceof Outcome.Transacted done && !done.succeeded()) {
                 throw ErrorResponses.lockLost(headers);
             }
             return Response.empty(204, headers);

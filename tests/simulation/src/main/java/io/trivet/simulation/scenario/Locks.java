@@ -66,10 +66,11 @@ public final class Locks implements Scenario {
     private void hold(Run run, Random random, Holding holding, Duration ttl) {
         run.loop().after(Duration.ofMillis(random.nextInt((int) ttl.toMillis())).toNanos(), () -> {
             int node = random.nextInt(run.cluster().size());
-            switch (random.nextInt(6)) {
+            switch (random.nextInt(7)) {
                 case 0 -> release(run, node, holding);
                 case 1 -> {} // its client has vanished
                 case 2, 3 -> renew(run, random, node, holding, ttl);
+                case 4 -> releaseAfter(run, node, holding, ttl);
                 default -> write(run, random, node, holding, ttl);
             }
         });
@@ -78,6 +79,17 @@ public final class Locks implements Scenario {
     private static void release(Run run, int node, Holding holding) {
         holding.released(run.now());
         run.once("release of " + holding.lock, node, LockService.unlock(bytes(holding.lock), holding.token), null);
+    }
+
+    /** Others have to stay out for as long as after a renewal. */
+    private static void releaseAfter(Run run, int node, Holding holding, Duration ttl) {
+        Command release = new Command.RenewLock(bytes(holding.lock), holding.token, ttl.toMillis(), "", true);
+        long sent = run.now();
+        run.once("delayed release of " + holding.lock, node, release, null).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Locked) {
+                holding.renewed(sent);
+            }
+        });
     }
 
     private void renew(Run run, Random random, int node, Holding holding, Duration ttl) {

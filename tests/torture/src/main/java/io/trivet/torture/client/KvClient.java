@@ -171,6 +171,13 @@ public final class KvClient implements RecordCalls {
         return send(lock(key, token, idempotencyKey, timeout).DELETE());
     }
 
+    /** {@code DELETE /v1/locks/key?token=&after=}: releases a lock, and keeps others out for a time. */
+    public CompletableFuture<Reply> releaseAsync(
+            String key, long token, Duration after, String idempotencyKey, Duration timeout) {
+        String path = "/v1/locks/" + KeyPath.encode(key) + "?token=" + token + "&after=" + after.toMillis() + "ms";
+        return send(once(timed(path, timeout), idempotencyKey).DELETE());
+    }
+
     private HttpRequest.Builder lock(String key, long token, String idempotencyKey, Duration timeout) {
         return once(timed("/v1/locks/" + KeyPath.encode(key) + "?token=" + token, timeout), idempotencyKey);
     }

@@ -81,8 +81,19 @@ public sealed class LockClient implements Runnable permits JavaLockClient, Elect
                 return;
             }
         }
-        if (random.nextBoolean()) {
-            release(holding);
+        switch (random.nextInt(4)) {
+            case 0 -> {} // it expires
+            case 1 -> releaseAfter(holding, ttl);
+            default -> release(holding);
+        }
+    }
+
+    /** Others have to stay out for as long as after a renewal. A node of 0.10.0 refuses the request, and the lock expires. */
+    private void releaseAfter(Holding holding, Duration ttl) {
+        long start = System.nanoTime();
+        if (send((node, id) -> node.releaseAsync(holding.lock, holding.token, ttl, id, TIMEOUT))
+                .ok()) {
+            holding.renewed(start);
         }
     }
 
