@@ -7,6 +7,7 @@ import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.metrics.Metrics;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Permissions;
@@ -38,6 +39,7 @@ public final class Authenticator implements AutoCloseable {
     private final RootTokens roots;
     private final Passwords passwords;
     private final WrongTokens wrong;
+    private final ExpiringTokens expiring;
     private volatile @Nullable TokenService tokens;
     private volatile @Nullable OpenAccess open;
 
@@ -48,12 +50,19 @@ public final class Authenticator implements AutoCloseable {
         roots = new RootTokens(scheduler, config);
         passwords = new Passwords(scheduler);
         wrong = new WrongTokens(scheduler);
+        expiring = new ExpiringTokens(scheduler);
+    }
+
+    /** Adds the meters of the tokens that expire while clients use them. */
+    public void addMeters(Metrics metrics) {
+        expiring.addMeters(metrics);
     }
 
     /** Starts accepting the cluster's tokens, in addition to those of the configuration. */
     public void use(TokenService service) {
         open = new OpenAccess(service, isConfigured);
         tokens = service;
+        expiring.start(service);
     }
 
     /** Whether the configuration of this node turns tokens on, whatever the cluster says. */
@@ -159,14 +168,14 @@ public final class Authenticator implements AutoCloseable {
             return CompletableFuture.failedFuture(starting());
         }
         Token known = service.known().named(name);
-        if (known != null && !latest && TokenGrant.isValid(service, service.known(), known)) {
+        if (known != null && !latest && TokenGrant.isValid(service, expiring, service.known(), known)) {
             return CompletableFuture.completedFuture(authorization(service, service.known(), known, address));
         }
         return service.latest(TIMEOUT, thread).thenApply(all -> {
             Token token = all.named(name);
             if (!isOn()) {
                 return withoutTokens(address);
-            } else if (token == null || !TokenGrant.isValid(service, all, token)) {
+            } else if (token == null || !TokenGrant.isValid(service, expiring, all, token)) {
                 throw new FailureException(
                         new Failure.Forbidden("without a token the client's certificate counts, but no user"
                                 + " and no single token has its name " + KeyText.quoted(name)));
@@ -215,14 +224,16 @@ public final class Authenticator implements AutoCloseable {
     private CompletableFuture<Authorization> decided(
             TokenService service, Accounts all, String id, byte[] hash, InetAddress address) {
         Token token = all.tokens().get(id);
-        if (token == null || !MessageDigest.isEqual(token.hash(), hash) || !TokenGrant.isValid(service, all, token)) {
+        if (token == null
+                || !MessageDigest.isEqual(token.hash(), hash)
+                || !TokenGrant.isValid(service, expiring, all, token)) {
             return refused(address);
         }
         return CompletableFuture.completedFuture(authorization(service, all, token, address));
     }
 
     private Authorization authorization(TokenService service, Accounts all, Token token, InetAddress address) {
-        return new TokenGrant(service, Objects.requireNonNull(open), all, token).authorization(address);
+        return new TokenGrant(service, expiring, Objects.requireNonNull(open), all, token).authorization(address);
     }
 
     /**
@@ -324,5 +335,6 @@ public final class Authenticator implements AutoCloseable {
     public void close() {
         roots.close();
         passwords.close();
+        expiring.close();
     }
 }

@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
 /** A stored token as it was when a client presented it, and its state since. Thread-safe. */
 final class TokenGrant implements Grant {
     private final TokenService tokens;
+    private final ExpiringTokens expiring;
     private final OpenAccess open;
     private final Token token;
     private final TokenVersion version;
     private final Permissions permissions;
 
     /** @param all the accounts, which contain the token */
-    TokenGrant(TokenService tokens, OpenAccess open, Accounts all, Token token) {
+    TokenGrant(TokenService tokens, ExpiringTokens expiring, OpenAccess open, Accounts all, Token token) {
         this.tokens = tokens;
+        this.expiring = expiring;
         this.open = open;
         this.token = token;
         this.version = all.version(token);
@@ -28,11 +30,13 @@ final class TokenGrant implements Grant {
     }
 
     /**
-     * Whether a token is valid. Any client can create users while authentication is off, so a user is valid only once
+     * Whether a token that a client uses is valid. Any client can create users while authentication is off, so a user is valid only once
      * an administrator has turned it on.
      */
-    static boolean isValid(TokenService tokens, Accounts all, Token token) {
-        return tokens.remainingMillis(token) > 0 && (token.login() == null || all.usersEnabled());
+    static boolean isValid(TokenService tokens, ExpiringTokens expiring, Accounts all, Token token) {
+        long remainingMillis = tokens.remainingMillis(token);
+        expiring.noteUse(token, remainingMillis);
+        return remainingMillis > 0 && (token.login() == null || all.usersEnabled());
     }
 
     Authorization authorization(InetAddress address) {
@@ -49,7 +53,7 @@ final class TokenGrant implements Grant {
     @Override
     public boolean isCurrent() {
         Accounts all = tokens.known();
-        return all.successor(token, version, permissions) != null && isValid(tokens, all, token);
+        return all.successor(token, version, permissions) != null && isValid(tokens, expiring, all, token);
     }
 
     @Override
@@ -65,11 +69,11 @@ final class TokenGrant implements Grant {
             return open.authorization(address);
         }
         Token now = all.tokens().get(token.id());
-        if (now == null || !Arrays.equals(now.hash(), token.hash()) || !isValid(tokens, all, now)) {
+        if (now == null || !Arrays.equals(now.hash(), token.hash()) || !isValid(tokens, expiring, all, now)) {
             return null;
         }
         return all.version(now).equals(version)
                 ? before
-                : new TokenGrant(tokens, open, all, now).authorization(address);
+                : new TokenGrant(tokens, expiring, open, all, now).authorization(address);
     }
 }

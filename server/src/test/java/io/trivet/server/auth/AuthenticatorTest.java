@@ -16,6 +16,8 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.metrics.Selector;
 import io.trivet.server.service.AppliedLog;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
@@ -31,6 +33,7 @@ import io.trivet.statemachine.command.TokenRequirement;
 import io.trivet.statemachine.command.TokenVersion;
 import io.trivet.statemachine.command.Write;
 import io.trivet.statemachine.storage.StoreOptions;
+import io.trivet.testing.RecordedLog;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +54,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which client a node takes a request for. The cluster may be ahead of the node, which learns that by a linearizable read. */
 class AuthenticatorTest {
@@ -77,6 +82,9 @@ class AuthenticatorTest {
 
     @AutoClose
     private Authenticator authenticator;
+
+    @AutoClose
+    private final Metrics metrics = new Metrics();
 
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
@@ -272,6 +280,76 @@ class AuthenticatorTest {
         clusterMillis = 1_000;
         assertTrue(app.hasLostAccess() && !app.isCurrent());
         assertFails(Failure.Unauthenticated.class, withToken(SECRET, false));
+    }
+
+    /** Starts a node with a token that has some hours left. */
+    private void startWithToken(int ttlDays, int hoursLeft) throws ConfigException {
+        start("auth.root_token=" + ROOT_TOKEN);
+        commitToken(Duration.ofDays(ttlDays).toMillis());
+        catchUp();
+        clusterMillis = Duration.ofDays(ttlDays).minusHours(hoursLeft).toMillis();
+        authenticator.addMeters(metrics);
+    }
+
+    /** The hours until the first token in use expires, after the next check; -1 without a warning. */
+    private long warnedHours() {
+        clock.advance(ExpiringTokens.INTERVAL);
+        double expiry = metrics.read(Selector.of("trivet.token.expiry.timestamp.seconds"))[0];
+        return Double.isNaN(expiry)
+                ? -1
+                : Math.round((expiry - (double) Instant.now().getEpochSecond()) / 3600);
+    }
+
+    private double expiredInUse() {
+        return metrics.read(Selector.of("trivet.tokens.expired.in.use"))[0];
+    }
+
+    @ParameterizedTest
+    @CsvSource({"90, 216, 216", "90, 217, -1", "365, 336, 336", "365, 337, -1", "7, 16, 16", "6, 1, -1"})
+    void when_aLongLivedTokenIsUsedInItsLastTenth_then_theNodeWarns(int ttlDays, int hoursLeft, int warned)
+            throws Exception {
+        startWithToken(ttlDays, hoursLeft);
+        assertFails(Failure.Unauthenticated.class, withToken(Secrets.create(ID), false));
+        assertEquals(-1, warnedHours(), "a wrong secret is no use");
+
+        try (RecordedLog logged = new RecordedLog(ExpiringTokens.class)) {
+            for (int i = 0; i < 2; i++) {
+                withToken(SECRET, false).join();
+                assertEquals(warned, warnedHours());
+            }
+            List<String> lines = logged.warningsOfThisThread();
+            assertEquals(warned < 0 ? 0 : 1, lines.size(), lines::toString);
+            lines.forEach(
+                    line -> assertTrue(line.startsWith("the token 'app' with the ID " + ID + " expires at "), line));
+        }
+
+        clusterMillis = Duration.ofDays(ttlDays).toMillis();
+        for (int i = 0; i < 2; i++) {
+            assertFails(Failure.Unauthenticated.class, withToken(SECRET, false));
+            assertEquals(-1, warnedHours());
+            assertEquals(warned < 0 ? 0 : 1, expiredInUse());
+        }
+    }
+
+    @Test
+    void when_aTokenIsLeftOrRevoked_then_theWarningEnds_butNotWhileAStreamHasIt() throws Exception {
+        startWithToken(90, 1_000);
+        Authorization stream = withToken(SECRET, false).join();
+        clusterMillis = Duration.ofDays(89).toMillis();
+        assertEquals(-1, warnedHours());
+
+        assertTrue(stream.isCurrent());
+        clock.advance(Duration.ofDays(1));
+        assertEquals(24, warnedHours(), "a daily job");
+        clock.advance(Duration.ofHours(2));
+        assertEquals(-1, warnedHours());
+
+        withCertificate("app", false).join();
+        assertEquals(24, warnedHours());
+        commit(new Command.DeleteToken(ID));
+        catchUp();
+        assertEquals(-1, warnedHours());
+        assertEquals(0, expiredInUse());
     }
 
     @Test
