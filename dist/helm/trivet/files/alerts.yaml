@@ -3,7 +3,7 @@ groups:
   - name: trivet
     rules:
       - alert: TrivetHasNoLeader
-        expr: sum(trivet_raft_leading) != 1
+        expr: (sum by (job, namespace, cluster_id) ((trivet_raft_leading > 0) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info)) or max by (job, namespace, cluster_id) ((trivet_raft_leader_known) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info))) != 1
         for: 10s
         labels: {severity: critical}
         annotations:
@@ -24,42 +24,42 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           runbook: docs/troubleshooting.md#a-node-is-unreachable
       - alert: TrivetLeaderChanges
-        expr: changes(max(trivet_raft_term)[15m:10s]) > 3
+        expr: changes(max by (job, namespace, cluster_id) ((trivet_raft_term) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info))[15m:10s]) > 3
         labels: {severity: warning}
         annotations:
           summary: "The cluster has elected more than three leaders within 15 minutes"
           runbook: docs/troubleshooting.md#the-leader-changes-again-and-again
       - alert: TrivetMemberLags
-        expr: max by (member) (trivet_raft_lag) > 100000
+        expr: max by (job, namespace, cluster_id, member) ((trivet_raft_lag) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info)) > 100000
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} does not keep up with the leader"
           runbook: docs/troubleshooting.md#a-node-lags
       - alert: TrivetMemberBehind
-        expr: count by (member) (trivet_raft_behind_seconds unless trivet_raft_behind_seconds <= 10)
+        expr: count by (job, namespace, cluster_id, member) ((trivet_raft_behind_seconds unless trivet_raft_behind_seconds <= 10) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info))
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} may lack more than 10 seconds of writes"
           runbook: docs/troubleshooting.md#a-member-is-behind
       - alert: TrivetClientsRefused
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",route!~"none",status="503"}[1m])) > 0
-        for: 2m
+        expr: sum without (method, route, status) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",route!~"none",status="503"}[3m])) > 0
+        for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has refused requests because it could not serve them"
           runbook: docs/troubleshooting.md#clients-get-503
       - alert: TrivetClientsThrottled
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",status="429"}[1m])) > 0
-        for: 2m
+        expr: sum without (method, route, status) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",status="429"}[3m])) > 0
+        for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has refused requests because of a limit"
           runbook: docs/troubleshooting.md#clients-get-429
       - alert: TrivetClientsDenied
-        expr: sum by (instance) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",status=~"401|403"}[1m])) > 0.1
-        for: 2m
+        expr: sum without (method, route, status) (rate(trivet_http_request_seconds_count{route!~"/livez|/readyz|/health|/metrics|/ui/.*|/v1/cluster.*|/v1/load|/v1/usage",status=~"401|403"}[3m])) > 0.1
+        for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has refused requests whose token is missing, invalid or does not allow them"
@@ -108,14 +108,14 @@ groups:
           summary: "{{ $labels.instance }} found damage ({{ $labels.damage }}), and repaired it {{ $value | humanizeDuration }} ago"
           runbook: docs/troubleshooting.md#a-node-has-repaired-itself
       - alert: TrivetBackupMissing
-        expr: time() - max(max_over_time(trivet_backup_last_timestamp_seconds[1d])) > 4500 unless time() - max(trivet_archive_complete_timestamp_seconds > 0) < 4500
+        expr: time() - max by (job, namespace, cluster_id) ((max_over_time(trivet_backup_last_timestamp_seconds[1d])) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info)) > 4500 unless time() - max by (job, namespace, cluster_id) ((trivet_archive_complete_timestamp_seconds > 0) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info)) < 4500
         for: 75m
         labels: {severity: warning}
         annotations:
           summary: "No node knows of a backup from the last hour, although one is due every hour"
           runbook: docs/troubleshooting.md#there-is-no-new-backup
       - alert: TrivetArchiveBehind
-        expr: time() - max((trivet_archive_complete_timestamp_seconds > 0 or trivet_archive_first_report_timestamp_seconds > 0) < time() + 60) > 300
+        expr: time() - max by (job, namespace, cluster_id) (((trivet_archive_complete_timestamp_seconds > 0 or trivet_archive_first_report_timestamp_seconds > 0) < time() + 60) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info)) > 300
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -153,7 +153,7 @@ groups:
           summary: "{{ $labels.instance }} has compacted history early, as a member needed the space"
           runbook: docs/troubleshooting.md#space-is-short
       - alert: TrivetQuotaNearlyFull
-        expr: max(trivet_quota_fullest_ratio) > 0.9
+        expr: max by (job, namespace, cluster_id) ((trivet_quota_fullest_ratio) * on (job, namespace, instance) group_left (cluster_id) topk by (job, namespace, instance) (1, trivet_build_info)) > 0.9
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -179,3 +179,15 @@ groups:
         annotations:
           summary: "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} has expired, so new connections fail"
           runbook: docs/troubleshooting.md#a-certificate-expires
+      - alert: TrivetTokenExpires
+        expr: trivet_token_expiry_timestamp_seconds - time() < 864000
+        labels: {severity: warning}
+        annotations:
+          summary: "A token that clients of {{ $labels.instance }} use expires in {{ $value | humanizeDuration }}; the node's log names it"
+          runbook: docs/troubleshooting.md#a-token-expires
+      - alert: TrivetTokenExpired
+        expr: increase(trivet_tokens_expired_in_use_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A token that clients of {{ $labels.instance }} used has expired; the node's log names it"
+          runbook: docs/troubleshooting.md#a-token-expires

@@ -18,14 +18,13 @@ spec:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
 {{- end }}
 {{- if .Values.prometheusRule.enabled }}
-{{- /* Each series is limited to this release, or the leaders of two clusters would add up. */}}
+{{- /* Each series is limited to this release, or the rules of two releases would both fire. */}}
 {{- $scope := printf "namespace=%q,job=%q" .Release.Namespace $name }}
 {{- $alerts := .Files.Get "files/alerts.yaml" | fromYaml }}
 {{- range $alerts.groups }}
 {{- range .rules }}
 {{- $expr := .expr | replace "job=\"trivet\"" $scope }}
 {{- $_ := set . "expr" (regexReplaceAll "\\btrivet_\\w+" $expr (print "${0}{" $scope "}") | replace "}{" ",") }}
-{{- $_ := merge .labels (dict "namespace" $.Release.Namespace "job" $name) }}
 {{- end }}
 {{- end }}
 ---

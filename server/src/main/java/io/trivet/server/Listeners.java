@@ -52,7 +52,7 @@ final class Listeners {
         startedAt = scheduler.nanoTime();
         memory = new NodeMemory(scheduler, budget);
         metrics = parts.add(new Metrics());
-        metrics.addProcess(Version.current());
+        metrics.addProcess(Version.current(), config.clusterId());
         workers = scheduler.pool("trivet-worker", config.http().workerThreads());
         parts.add(workers::shutdown);
         ExecutorService scrapes = scheduler.pool("trivet-metrics", 1, MAX_SCRAPES);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.trivet.server.tls.CertificateAuthority;
 import io.trivet.testing.Poll;
 import java.net.http.HttpClient;
@@ -91,6 +93,29 @@ class MetricsTest {
         assertEquals(1, samples.get("trivet_raft_leading"));
         assertEquals(1, samples.get("trivet_raft_leader_known"));
         assertTrue(samples.get("trivet_raft_term") >= 1);
+    }
+
+    @Test
+    void when_prometheusHasSeveralClusters_then_theNodeNamesItsOwn() throws Exception {
+        String info = "\ntrivet_build_info{cluster_id=\"" + node.config().clusterId() + "\",";
+        assertTrue(scrape().contains(info), info);
+    }
+
+    /** Grafana makes {@code $__rate_interval} four times a query's interval, and otherwise assumes a scrape every 15 s. */
+    @Test
+    void when_theDashboardQueries_then_itSelectsOneCluster_andItsRatesSpanSeveralScrapes() throws Exception {
+        List<JsonNode> queries = new ObjectMapper().readTree(DASHBOARD.toFile()).findParents("expr");
+        assertFalse(queries.isEmpty());
+        Pattern unscoped = Pattern.compile(
+                "\\b(trivet|jvm|process)_\\w++(?!\\Q{job=\"$job\",namespace=\"$namespace\",instance=~\"$node\"\\E)");
+        for (JsonNode query : queries) {
+            String expression = query.path("expr").asText();
+            assertFalse(unscoped.matcher(expression).find(), expression);
+            assertEquals(
+                    expression.contains("$__rate_interval") ? "1m" : "",
+                    query.path("interval").asText(),
+                    expression);
+        }
     }
 
     @Test

@@ -83,7 +83,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     /** Adds metrics of the process and the JVM. */
-    public void addProcess(String version) {
+    public void addProcess(String version, String clusterId) {
         registry.config().meterFilter(MeterFilter.deny(id -> MISNAMED.contains(id.getName())));
         count(
                 "process.cpu.seconds",
@@ -101,11 +101,13 @@ public final class Metrics implements AutoCloseable {
         addStandardNames();
         gauge(
                 "trivet.build.info",
-                "Always 1; the label is the version of this software",
+                "Always 1; the labels are the version of this software and the ID of the cluster",
                 1,
                 one -> one,
                 "version",
-                version);
+                version,
+                "cluster_id",
+                clusterId);
     }
 
     /** Adds the process metrics of Prometheus's own libraries that Micrometer lacks, or names differently. */

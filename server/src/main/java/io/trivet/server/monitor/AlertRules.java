@@ -19,6 +19,13 @@ final class AlertRules {
     private static final String CERTIFICATE = "A certificate expires";
     private static final String SLOW = "Everything is slow";
     private static final String AUDIT = "The audit log fails";
+    private static final String TOKEN = "A token expires";
+
+    /** A rate needs two samples. Prometheus scrapes once a minute by default, and an overloaded node may miss a scrape. */
+    private static final Duration RESPONSE_WINDOW = ofMinutes(3);
+
+    /** Longer than {@link #RESPONSE_WINDOW}, so that a single burst, as at a restart, fires no alert. */
+    private static final Duration SUSTAINED = ofMinutes(5);
 
     /**
      * Requests that reached a route. A starting node refuses all requests before routing them, including those of the
@@ -73,21 +80,21 @@ final class AlertRules {
                     "TrivetClientsRefused",
                     WARNING,
                     responses(ROUTED, "503").above(0),
-                    ofMinutes(2),
+                    SUSTAINED,
                     "Clients get 503",
                     "{{ $labels.instance }} has refused requests because it could not serve them"),
             new AlertRule(
                     "TrivetClientsThrottled",
                     WARNING,
                     responses(Selectors.OF_CLIENTS, "429").above(0),
-                    ofMinutes(2),
+                    SUSTAINED,
                     "Clients get 429",
                     "{{ $labels.instance }} has refused requests because of a limit"),
             new AlertRule(
                     "TrivetClientsDenied",
                     WARNING,
                     responses(Selectors.OF_CLIENTS, "401|403").above(0.1),
-                    ofMinutes(2),
+                    SUSTAINED,
                     "Clients get 401 or 403",
                     "{{ $labels.instance }} has refused requests whose token is missing, invalid or does not allow them"),
             new AlertRule(
@@ -230,7 +237,23 @@ final class AlertRules {
                     MetricExpressions.CERTIFICATE_LIFE.below(0),
                     ZERO,
                     CERTIFICATE,
-                    "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} has expired, so new connections fail"));
+                    "The {{ $labels.listener }} certificate chain of {{ $labels.instance }} has expired, so new connections fail"),
+            // Every token sees the alerts, so these name none.
+            new AlertRule(
+                    "TrivetTokenExpires",
+                    WARNING,
+                    MetricExpressions.TOKEN_LIFE.below(ofDays(10).toSeconds()),
+                    ZERO,
+                    TOKEN,
+                    "A token that clients of {{ $labels.instance }} use expires in {{ $value | humanizeDuration }}; the node's log names it"),
+            new AlertRule(
+                    "TrivetTokenExpired",
+                    WARNING,
+                    over(ofHours(1), Kind.INCREASE, Selector.of("trivet.tokens.expired.in.use"))
+                            .above(0),
+                    ZERO,
+                    TOKEN,
+                    "A token that clients of {{ $labels.instance }} used has expired; the node's log names it"));
 
     private AlertRules() {}
 
@@ -244,6 +267,6 @@ final class AlertRules {
 
     /** Responses per second with these statuses. */
     private static MetricExpression responses(Selector requests, String statuses) {
-        return over(ofMinutes(1), Kind.FREQUENCY, requests.where("status", statuses));
+        return over(RESPONSE_WINDOW, Kind.FREQUENCY, requests.where("status", statuses));
     }
 }

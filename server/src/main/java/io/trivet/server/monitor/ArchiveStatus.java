@@ -23,8 +23,11 @@ public record ArchiveStatus(@Nullable Instant complete, Duration age) {
     static final Duration PRECISION = Duration.ofSeconds(1);
 
     /** The {@link #age} in seconds. */
-    static final String AGE_PROMQL = "time() - max((" + COMPLETE.promql() + " > 0 or " + FIRST_REPORT.promql()
-            + " > 0) < time() + " + MAX_AHEAD.toSeconds() + ")";
+    static final String AGE_PROMQL = "time() - "
+            + ClusterPromql.perCluster(
+                    "max",
+                    "(" + COMPLETE.promql() + " > 0 or " + FIRST_REPORT.promql() + " > 0) < time() + "
+                            + MAX_AHEAD.toSeconds());
 
     /** The gauges of one member, which may be 0 or NaN. */
     record Gauges(double complete, double firstReport) {

@@ -39,7 +39,8 @@ record Measure(Kind kind, Selector selector, Duration window) {
             case GAUGE -> selector.promql("");
             case INCREASE -> "increase(" + selector.promql("_total") + range + ")";
             case RATE -> "rate(" + selector.promql("_total") + range + ")";
-            case FREQUENCY -> "sum by (instance) (rate(" + selector.promql("_seconds_count") + range + "))";
+            case FREQUENCY ->
+                "sum without (method, route, status) (rate(" + selector.promql("_seconds_count") + range + "))";
             case PERCENTILE ->
                 "histogram_quantile(" + P99 + ", rate(" + selector.promql("_seconds_bucket") + range + "))";
         };

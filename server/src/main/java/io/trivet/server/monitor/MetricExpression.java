@@ -72,7 +72,7 @@ record MetricExpression(
     /** Keeps NaN too, which {@code unless} does in PromQL. */
     MetricExpression aboveOrUnknown(long limit) {
         return keep(
-                "count by (member) (" + promql + " unless " + promql + " <= " + limit + ")",
+                ClusterPromql.perMember("count", promql + " unless " + promql + " <= " + limit),
                 value -> value > limit || Double.isNaN(value));
     }
 

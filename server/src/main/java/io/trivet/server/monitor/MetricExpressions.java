@@ -1,5 +1,8 @@
 package io.trivet.server.monitor;
 
+import static io.trivet.server.monitor.ClusterPromql.perCluster;
+import static io.trivet.server.monitor.ClusterPromql.perMember;
+
 import io.trivet.server.metrics.Selector;
 import io.trivet.server.monitor.ArchiveStatus.Gauges;
 import io.trivet.server.monitor.Measure.Kind;
@@ -19,8 +22,11 @@ import java.util.stream.Stream;
  * reports.
  */
 final class MetricExpressions {
-    static final MetricExpression LEADERS =
-            MetricExpression.ofCluster("sum(trivet_raft_leading)", (now, history) -> leaders(now));
+    /** A leader that is not scraped counts if a member knows it. */
+    static final MetricExpression LEADERS = MetricExpression.ofCluster(
+            "(" + perCluster("sum", "trivet_raft_leading > 0") + " or " + perCluster("max", "trivet_raft_leader_known")
+                    + ")",
+            (now, history) -> leaders(now));
 
     static final MetricExpression LEADER_KNOWN = MetricExpression.ofMembers(
             "trivet_raft_leader_known",
@@ -34,7 +40,7 @@ final class MetricExpressions {
             (now, member) -> Observation.isReachable(member) ? 1 : 0);
 
     static final MetricExpression LAG = MetricExpression.ofMembers(
-            "max by (member) (trivet_raft_lag)", Observation::isReachable, (now, member) -> (double) member.lag());
+            perMember("max", "trivet_raft_lag"), Observation::isReachable, (now, member) -> (double) member.lag());
 
     static final MetricExpression BEHIND =
             MetricExpression.ofMembers("trivet_raft_behind_seconds", member -> true, Observation::behindSeconds);
@@ -63,7 +69,8 @@ final class MetricExpressions {
 
     /** The age of the newest backup. A node reports 0 as its time until it has served its first backup. */
     static final MetricExpression BACKUP_AGE = MetricExpression.ofCluster(
-                    "time() - max(max_over_time(" + LAST_BACKUP.promql() + "[1d]))", (now, history) -> backupAge(now))
+                    "time() - " + perCluster("max", "max_over_time(" + LAST_BACKUP.promql() + "[1d])"),
+                    (now, history) -> backupAge(now))
             .needing(LAST_BACKUP);
 
     /** The archive's age; NaN until an archiver has reported. */
@@ -73,7 +80,7 @@ final class MetricExpressions {
 
     /** The archive's age if it is complete; otherwise NaN. */
     static final MetricExpression COMPLETE_ARCHIVE_AGE = MetricExpression.ofCluster(
-                    "time() - max(" + ArchiveStatus.COMPLETE.promql() + " > 0)",
+                    "time() - " + perCluster("max", ArchiveStatus.COMPLETE.promql() + " > 0"),
                     (now, history) -> archiveAge(now, false))
             .needing(ArchiveStatus.COMPLETE);
 
@@ -81,7 +88,7 @@ final class MetricExpressions {
 
     /** All members have the same quotas, so there is one sample. A member that has not reported the gauge is left out. */
     static final MetricExpression FULLEST_QUOTA = MetricExpression.ofCluster(
-                    "max(" + QUOTA_RATIO.promql() + ")",
+                    perCluster("max", QUOTA_RATIO.promql()),
                     (now, history) -> now.metrics().values().stream()
                             .mapToDouble(member -> QUOTA_RATIO.of(member, now.nanoTime()))
                             .filter(Double::isFinite)
@@ -100,13 +107,22 @@ final class MetricExpressions {
             List.copyOf(EXPIRIES.values()),
             (now, history) -> now.status().members().stream().flatMap(member -> certificateLives(now, member)));
 
+    private static final Measure TOKEN_EXPIRY = Measure.gauge("trivet.token.expiry.timestamp.seconds");
+
+    static final MetricExpression TOKEN_LIFE = MetricExpression.ofMembers(
+                    TOKEN_EXPIRY.promql() + " - time()",
+                    member -> true,
+                    (now, member) -> TOKEN_EXPIRY.of(now.metrics(member), now.nanoTime())
+                            - now.time().getEpochSecond())
+            .needing(TOKEN_EXPIRY);
+
     private MetricExpressions() {}
 
     /** Counts leader changes as changes of the term, which has one leader at most. */
     static MetricExpression leaderChanges(Duration window) {
         return MetricExpression.ofCluster(
-                "changes(max(trivet_raft_term)[" + Measure.promql(window) + ":" + Measure.promql(FigureHistory.INTERVAL)
-                        + "])",
+                "changes(" + perCluster("max", "trivet_raft_term") + "[" + Measure.promql(window) + ":"
+                        + Measure.promql(FigureHistory.INTERVAL) + "])",
                 (now, history) -> history.leadersAfter(now.time().minus(window)).size());
     }
 

@@ -15,7 +15,7 @@ class AlertsFileTest {
     private static final Path FILE = Path.of("..", "conf", "alerts.yaml");
     private static final String HEAD = """
             # Alerts for Prometheus, which loads them with: rule_files: [alerts.yaml]
-            # The names of jobs and their labels are yours.
+            # The names of jobs and their labels are yours. A cluster is the nodes with the same job, namespace (if any) and cluster_id.
             # Nodes have the same rules built in, for their web page; a change of this file does not change those.
             groups:
               - name: trivet

@@ -370,6 +370,15 @@ class MonitorTest {
     }
 
     @Test
+    void when_clientsAreRefusedInOneBurst_then_noAlertFires() {
+        List.of(401, 429, 503).forEach(status -> b.answer(100, "GET", "/get", status, ofMillis(1)));
+        for (int round = 0; round < 36; round++) {
+            scheduler.advance(FigureHistory.INTERVAL);
+            assertEquals(Set.of(), firing());
+        }
+    }
+
+    @Test
     void when_aQuotaIsFull_andWritesGet507_then_thereIsOneAlert_althoughAMemberLacksTheGauge() {
         a.gauge(QUOTA, 1);
         b.gauge(QUOTA, 1);
@@ -431,11 +440,14 @@ class MonitorTest {
         b.gauge("trivet.store.writes.stopped", 1);
         b.gauge(QUOTA, 1);
         b.metrics.counter("trivet.snapshot.failures", "").increment();
+        b.gauge("trivet.token.expiry.timestamp.seconds", (double)
+                now().plus(ofDays(4)).getEpochSecond());
+        b.metrics.counter("trivet.tokens.expired.in.use", "").increment();
         b.metrics.counter("trivet.heap.full", "").increment();
         b.metrics.counter("trivet.retention.cuts", "").increment();
         b.metrics.counter("trivet.audit.lines", "", "result", "dropped").increment();
         for (int round = 0; round < 36; round++) {
-            List.of(401, 429, 503).forEach(status -> b.answer(2, "GET", "/get", status, ofMillis(1)));
+            List.of(401, 429, 503).forEach(status -> b.answer(9, "GET", "/get", status, ofMillis(1)));
             b.metrics.counter("trivet.writes.unknown", "").increment();
             b.metrics.timer("trivet.log.append", "").record(ofMillis(300));
             scheduler.advance(FigureHistory.INTERVAL);
