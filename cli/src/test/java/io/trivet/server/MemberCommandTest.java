@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -142,6 +143,58 @@ class MemberCommandTest {
         assertEquals(
                 "trivet: the cluster has no leader; it needs a quorum of its members, or trivet takeover if that is lost for good\n",
                 ended.err());
+    }
+
+    @Test
+    void when_aClientOverloadsAnotherNode_then_statusShowsItFirst() {
+        String status = """
+                {"leader":"a","members":[{"id":"a","role":"leader"},{"id":"b","role":"follower"},{"id":"c","role":"unreachable"}]}""";
+        String load = """
+                {"node":"%s","clients":[{"address":"10.0.0.9","token_name":"%s","requests_per_second":%d}],
+                "prefixes":[{"prefix":"%2$s/","requests_per_second":%3$d}]}""";
+        String own = load.formatted("a", "web", 2);
+        String all = "{\"nodes\":[" + own + "," + load.formatted("b", "shop", 900) + ","
+                + load.formatted("c", "old", 999) + "]}";
+        Map<String, String> bodies = Map.of("/v1/cluster", status, "/v1/load", own, "/v1/cluster/load", all);
+        String node = nodes.start(request -> new Answer(200, bodies.get(request.getRequestPath())));
+
+        String shown = trivet("status", "--endpoint", node).succeeds().out();
+
+        assertTrue(shown.endsWith("""
+                by client and by prefix:
+                     900.0  b  10.0.0.9  shop
+                       2.0  a  10.0.0.9  web
+                     900.0  b  shop/
+                       2.0  a  web/
+                """), shown);
+    }
+
+    @Test
+    void when_jsonIsAskedFor_then_itIsThatOfTheApi_withTheSameExitCodes() {
+        String members = "\"members\":[{\"id\":\"a\",\"of_a_newer_release\":1},{\"id\":\"b\",\"lag\":null}]";
+        String led = "{\"leader\":\"a\"," + members;
+        String unled = "{\"leader\":null," + members + "}";
+        Map<String, Answer> answers = new ConcurrentHashMap<>(Map.of(
+                "/v1/cluster", new Answer(200, led + "}"),
+                "/v1/cluster/load", new Answer(200, "{\"nodes\":[{\"node\":\"é\"}]}")));
+        String node = nodes.start(request -> answers.get(request.getRequestPath()));
+        String[] status = {"status", "--json", "--endpoint", node};
+
+        assertEquals(
+                led + ",\"load\":[{\"node\":\"\\u00E9\"}]}\n",
+                trivet(status).succeeds().out());
+        assertEquals(
+                "{\"id\":\"a\",\"of_a_newer_release\":1}\n{\"id\":\"b\",\"lag\":null}\n",
+                trivet("member", "list", "--json", "--endpoint", node)
+                        .succeeds()
+                        .out());
+
+        answers.put("/v1/cluster/load", problem(403, "needs operate"));
+        assertEquals(led + "}\n", trivet(status).succeeds().out());
+
+        answers.put("/v1/cluster", new Answer(200, unled));
+        assertEquals(
+                unled + "\n", trivet(status).expect(ExitCode.CLUSTER.code()).out());
     }
 
     @Test

@@ -2,9 +2,11 @@ package io.trivet.server.cli;
 
 import static io.trivet.server.cli.cluster.MemberProgress.loaded;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.trivet.client.OutcomeUnknownException;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
+import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.server.backup.ClientFailure;
 import io.trivet.server.cli.cluster.ClusterException;
@@ -16,6 +18,7 @@ import io.trivet.server.cli.sync.SyncCommand;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.text.Durations;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -48,11 +51,26 @@ final class MemberCommand extends CommandGroup {
     }
 
     @Command(name = "list", description = "Lists the members.", mixinStandardHelpOptions = true)
-    void list(@Mixin Endpoints endpoints) throws ConfigException {
-        List<Member> members;
+    void list(
+            @Mixin Endpoints endpoints,
+            @Option(names = "--json", description = "prints one member per line, in the JSON of the HTTP API")
+                    boolean isJson)
+            throws ClusterException, ConfigException, IOException {
+        ClusterStatus status;
         try (TrivetClient client = endpoints.connect()) {
-            members = client.status().members();
+            status = client.status();
         }
+        if (isJson) {
+            for (JsonNode member :
+                    new ApiJson(endpoints, status.node()).get("/v1/cluster").path("members")) {
+                print(ApiJson.line(member));
+            }
+        } else {
+            printTable(status.members());
+        }
+    }
+
+    private void printTable(List<Member> members) {
         String row = StatusCommand.column(members, Member::id, 16) + "%-12s "
                 + StatusCommand.column(members, Member::raft, 22) + StatusCommand.column(members, Member::http, 22)
                 + "%8s %9s%s";

@@ -1,12 +1,12 @@
 package io.trivet.server.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.trivet.client.TrivetClient;
 import io.trivet.client.TrivetException;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Alert;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
-import io.trivet.client.admin.NodeLoad;
 import io.trivet.client.admin.Takeover;
 import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.cluster.MemberProgress;
@@ -16,7 +16,7 @@ import io.trivet.server.cli.takeover.TakeoverText;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.Installation;
 import io.trivet.server.text.Durations;
-import io.trivet.server.text.Text;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,30 +25,56 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** {@code trivet status}: the state of a cluster as a table; fails when there is no leader. */
+/** {@code trivet status}: the state of a cluster as a table or as JSON; fails when there is no leader. */
 @Command(name = "status", description = "Shows the status and alerts of a cluster. Exits with 9 if it has no leader.")
 final class StatusCommand extends ClusterCommand {
 
-    private static final int SHOWN = 5;
+    @Option(names = "--json", description = "prints the status in the JSON of the HTTP API, with each member's load")
+    private boolean isJson;
 
     @Override
-    protected void run() throws ClusterException, ConfigException {
+    protected void run() throws ClusterException, ConfigException, IOException {
         ClusterStatus status;
         try (TrivetClient client = endpoints.connect()) {
             status = client.status();
         }
-        print(status);
-        if (status.leader() == null) { // without one, the node cannot check in time what the token allows
+        boolean hasLeader = isJson ? printJson(new ApiJson(endpoints, status.node())) : printText(status);
+        if (!hasLeader) {
             throw new ClusterException("the cluster has no leader; it needs a quorum of its members, or "
                     + Installation.command("takeover") + " if that is lost for good");
         }
+    }
+
+    /** Returns whether the printed status has a leader. Without one, the node cannot check in time who may see the load. */
+    private boolean printJson(ApiJson api) throws ClusterException, IOException {
+        ObjectNode status = api.get("/v1/cluster");
+        boolean hasLeader = status.hasNonNull("leader");
+        if (hasLeader) {
+            try {
+                status.set("load", api.get("/v1/cluster/load").get("nodes"));
+            } catch (ClusterException e) {
+                // the token does not allow it
+            }
+        }
+        print(ApiJson.line(status));
+        return hasLeader;
+    }
+
+    /** As {@link #printJson}. */
+    private boolean printText(ClusterStatus status) {
+        print(status);
+        if (status.leader() == null) {
+            return false;
+        }
         AuthText.of(status.auth()).forEach(this::print);
         try (TrivetClient client = endpoints.connectTo(status.node())) {
-            print(client.load());
+            LoadText.of(client.clusterLoad(), status.members()).forEach(this::print);
         } catch (TrivetException e) {
             // the token does not allow it
         }
+        return true;
     }
 
     private void print(ClusterStatus status) {
@@ -159,25 +185,6 @@ final class StatusCommand extends ClusterCommand {
                     Installation.file("docs/troubleshooting.md"),
                     alert.section());
         }
-    }
-
-    private void print(NodeLoad load) {
-        if (!load.clients().isEmpty()) {
-            printf("%nrequests a second at %s in the last minute, by client and by prefix:%n", load.node());
-        }
-        load.clients().stream()
-                .limit(SHOWN)
-                .forEach(client ->
-                        print(client.requestsPerSecond(), client.address() + "  " + Text.line(client.tokenName())));
-        load.prefixes().stream()
-                .limit(SHOWN)
-                .forEach(prefix -> print(
-                        prefix.requestsPerSecond(),
-                        prefix.prefix().isEmpty() ? "(all keys)" : Text.line(prefix.prefix())));
-    }
-
-    private void print(double perSecond, String what) {
-        printf("%10.1f  %s%n", perSecond, what.stripTrailing());
     }
 
     static String behind(Member member) {
