@@ -23,6 +23,8 @@ members:
     raft: 127.0.0.1:9080  # an address host:port that others can reach, with a port from 1 to 65534
     # The member's advertised address for clients.
     http: 127.0.0.1:8080  # an address host:port that others can reach, with a port from 1 to 65534
+    # Whether the member is to be an observer, which never votes. It is added after the voters have formed the cluster.
+    observer: false  # true or false
 
 cluster:
   # Whether empty nodes form a new cluster. With auto they do on loopback, and elsewhere wait for trivet init.

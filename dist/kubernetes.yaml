@@ -72,7 +72,7 @@ data:
       - {id: trivet-0, raft: "trivet-0.trivet-nodes:7001", http: "trivet-0.trivet-nodes:8080"}
       - {id: trivet-1, raft: "trivet-1.trivet-nodes:7001", http: "trivet-1.trivet-nodes:8080"}
       - {id: trivet-2, raft: "trivet-2.trivet-nodes:7001", http: "trivet-2.trivet-nodes:8080"}
-  pods: "d435707bf305e94405d57ec22dfa134c11088d896325901056e09ad5b05cf7bd"
+  pods: "655f50c3e32f8050b9fba11fec0591aea879fa6c97f79543ea3fd8110eb04290"
   started.sh: |
     #!/bin/bash
     # The startup probe. It waits until the node is ready, so that a normal start causes no warning. What it prints otherwise appears in

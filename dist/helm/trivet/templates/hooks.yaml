@@ -58,6 +58,8 @@ spec:
             {{- if eq $role "prepare" }}
             - --prepare
             - --previous=/etc/trivet/trivet.yaml
+            {{- else }}
+            - --promote
             {{- end }}
           {{- include "trivet.container" (dict "root" $ "resources" $.Values.hookResources "env" (include "trivet.hookEnv" $)) | nindent 10 }}
             - {name: goal, mountPath: /run/trivet/goal}

@@ -27,6 +27,8 @@ class MemberSyncClusterTest extends ChangingCluster {
     private static final String[] THREE = {"a", "b", "c"};
     private static final String[] FIVE = {"a", "b", "c", "d", "e"};
 
+    private Set<String> observers = Set.of();
+
     @Test
     void when_threeBecomeFiveAndOneAndThree_then_noWriteFailsOrIsLost() throws Exception {
         for (String id : THREE) {
@@ -71,14 +73,42 @@ class MemberSyncClusterTest extends ChangingCluster {
         await(() -> addObserver("a", "far").status() == 201 || roles("a").containsKey("far"));
 
         sync(0, FIVE, "--prepare");
-        sync(ExitCode.CLUSTER.code(), FIVE, "--wait", "0");
+        sync(ExitCode.CLUSTER.code(), FIVE, "--promote", "--wait", "0");
         sync(0, THREE, "--previous", file(FIVE));
         sync(0, ONE, "--prepare");
         assertEquals(Set.of("a", "b", "c", "far"), roles("a").keySet());
         assertEquals(List.of(ONE), voters());
 
-        assertTrue(sync(0, THREE).contains("the observer far stays"));
+        assertTrue(sync(0, THREE, "--promote").contains("the observer far stays"));
         await(() -> voters().equals(List.of(THREE)));
+    }
+
+    @Test
+    void when_theConfigurationsListAnObserver_then_theVotersFormTheCluster_andSyncGivesEachItsRole() throws Exception {
+        settings.add("members[2].observer=true");
+        for (String id : THREE) {
+            start(id, THREE);
+        }
+        awaitReady("a", "b");
+        await(() -> readyz("c").text().contains(" --observer --endpoint "));
+        assertEquals(Set.of("a", "b"), roles("a").keySet());
+
+        observers = Set.of("c");
+        sync(0, THREE);
+        awaitReady("c");
+        assertEquals("observer", roles("a").get("c"));
+
+        observers = Set.of("b");
+        sync(ExitCode.CLUSTER.code(), THREE);
+        sync(0, THREE, "--promote");
+        await(() -> voters().equals(List.of("a", "c"))
+                && "observer".equals(roles("a").get("b")));
+
+        observers = Set.of();
+        settings.clear();
+        String[] replaced = {"a", "c", "d"};
+        start("d", replaced);
+        assertTrue(sync(0, replaced).contains("promote d"), "a member that this run has added needs no --promote");
     }
 
     /** As the chart does. */
@@ -91,7 +121,7 @@ class MemberSyncClusterTest extends ChangingCluster {
         for (int i = from.length; i < to.length; i++) {
             start(to[i], to);
         }
-        sync(0, to, "--previous", file(from));
+        sync(0, to, "--promote", "--previous", file(from));
         await(() -> voters().equals(List.of(to)) && roles("a").size() == to.length);
     }
 
@@ -107,7 +137,8 @@ class MemberSyncClusterTest extends ChangingCluster {
 
     private String file(String[] members) throws IOException {
         String list = Stream.of(members)
-                .map(id -> "  - {id: " + id + ", raft: '" + address(id).raft() + "', http: '127.0.0.1:"
+                .map(id -> "  - {id: " + id + ", observer: " + observers.contains(id) + ", raft: '"
+                        + address(id).raft() + "', http: '127.0.0.1:"
                         + address(id).http() + "'}\n")
                 .collect(Collectors.joining());
         return Files.writeString(folder.resolve(members.length + ".yaml"), "cluster_id: test\nmembers:\n" + list)

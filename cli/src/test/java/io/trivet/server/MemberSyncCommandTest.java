@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -78,6 +79,21 @@ class MemberSyncCommandTest {
 
         script.add(refused);
         sync(ExitCode.CLUSTER.code(), "not in sync: unauthenticated");
+    }
+
+    @Test
+    void when_anObserverIsListedAsAVoter_then_onlyPromoteLetsItVote() throws IOException {
+        String observer = ",{'id':'b','raft':'b:1','http':'b:2','role':'observer','observer':true,'applied_index':1}";
+        config = "cluster_id: c\nmembers: [" + member + ", {id: b, raft: 'b:1', http: 'b:2'}]";
+        script.addAll(Collections.nCopies(4, status(observer)));
+
+        sync(ExitCode.CLUSTER.code(), "b is an observer, but the configuration lists it as a voter", "--dry-run");
+        sync(ExitCode.CLUSTER.code(), "\"observer: true\" there, and to let it vote, add --promote");
+        sync(0, "would promote b", "--promote", "--dry-run");
+        config = config.replace("id: b,", "id: b, observer: true,");
+        sync(0, "in sync: the voters are a\n", "--promote", "--dry-run");
+
+        assertEquals(Collections.nCopies(4, "GET"), requests);
     }
 
     @Test

@@ -87,6 +87,7 @@ class SlowElectionTest {
                 config.clusterId(),
                 config.trustsNetwork(),
                 config.members(),
+                config.observers(),
                 config.cluster(),
                 config.http(),
                 new Raft(

@@ -3,6 +3,7 @@ package io.trivet.server.backup;
 import io.trivet.etcd.StoredAccounts;
 import io.trivet.server.NodeUser;
 import io.trivet.server.backup.BackupException.Kind;
+import io.trivet.server.config.Installation;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.directory.AgeBump;
 import io.trivet.server.directory.ArchiveNote;
@@ -143,6 +144,11 @@ public final class Restore {
             throws BackupException {
         Set<Path> roots = new HashSet<>();
         for (Restore member : members) {
+            if (member.config.isObserver()) {
+                throw Refusal.Reason.CONFIGURATION.because("the configuration lists " + member.config.nodeId()
+                        + " as an observer, and only voters are restored: start it with an empty data directory, and add it to the"
+                        + " restored cluster with " + Installation.command("member sync"));
+            }
             Destination.requireUsable(member.root, file);
             if (!roots.add(member.root)) {
                 throw Kind.IN_THE_WAY.because("two members have the same data directory, " + member.root);
@@ -244,8 +250,8 @@ public final class Restore {
 
         private String origin() throws BackupException {
             return byAge == null
-                    ? Origin.restored(staged.origin(root), bump, dropTokens, config.members())
-                    : Origin.restoredByAge(staged.origin(root), dropTokens, config.members());
+                    ? Origin.restored(staged.origin(root), bump, dropTokens, config.voters())
+                    : Origin.restoredByAge(staged.origin(root), dropTokens, config.voters());
         }
 
         void stage() throws BackupException {
@@ -332,7 +338,7 @@ public final class Restore {
                 digests.learn(directory.store(), own.file().manifest());
             }
             RaftBootstrap.make(
-                    config.members().stream().map(NodeConfig.Member::raft).toList(),
+                    config.voters().stream().map(NodeConfig.Member::raft).toList(),
                     directory.raft(),
                     store,
                     version,

@@ -452,6 +452,23 @@ class RestoreTest {
         assertRestored(config(1));
     }
 
+    @Test
+    void when_anObserverIsListed_then_itGetsNoVoteInTheRestoredCluster() throws Exception {
+        List<String> observers = List.of("members[1].observer=true", "members[2].observer=true");
+        NodeConfig asVoter = config(1);
+        NodeConfig voter = ConfigLoader.load(folder.resolve("node1.yaml"), observers);
+        restore(voter, false, step -> {});
+        assertRestored(voter);
+        assertRestored(alone());
+        assertThrows(Refusal.class, () -> DataDirectory.open(asVoter));
+
+        Path directory = config(3).dataDir();
+        NodeConfig observer = ConfigLoader.load(folder.resolve("node3.yaml"), observers);
+        Refusal refused = assertThrows(Refusal.class, () -> restore(observer, false, step -> {}));
+        assertTrue(String.valueOf(refused.getMessage()).contains("only voters are restored"), refused.getMessage());
+        assertFalse(Files.exists(directory));
+    }
+
     private NodeConfig alone() throws Exception {
         Path yaml = folder.resolve("alone.yaml");
         Files.writeString(yaml, """

@@ -39,7 +39,8 @@ record NodeSummary(@Nullable Path file, NodeConfig config) {
         printRow(out, "Raft", raft());
         String title = "members";
         for (Member member : config.members()) {
-            printRow(out, title, member.id() + ", HTTP " + member.http() + ", Raft " + member.raft());
+            String role = config.observers().contains(member.id()) ? ", observer" : "";
+            printRow(out, title, member.id() + role + ", HTTP " + member.http() + ", Raft " + member.raft());
             title = "";
         }
         title = "not as default";

@@ -3,6 +3,7 @@ package io.trivet.server.config;
 import static io.trivet.server.config.Settings.HTTP_LISTEN;
 import static io.trivet.server.config.Settings.MEMBER_HTTP;
 import static io.trivet.server.config.Settings.MEMBER_ID;
+import static io.trivet.server.config.Settings.MEMBER_OBSERVER;
 import static io.trivet.server.config.Settings.MEMBER_RAFT;
 import static io.trivet.server.config.Settings.NODE_ID;
 
@@ -18,7 +19,8 @@ record Candidate(
         int index,
         @Nullable String id,
         @Nullable Address raft,
-        @Nullable Address http) {
+        @Nullable Address http,
+        boolean observer) {
 
     /** The members in the list; without a list, only this node. */
     static List<Candidate> all(Values values) {
@@ -35,7 +37,8 @@ record Candidate(
                 index,
                 values.given(MEMBER_ID.at(index)),
                 values.given(MEMBER_RAFT.at(index)),
-                values.given(MEMBER_HTTP.at(index)));
+                values.given(MEMBER_HTTP.at(index)),
+                values.isChanged(MEMBER_OBSERVER.at(index)));
     }
 
     /** A cluster of one needs no list: it gets its id from the node, and its http address from the listener. */
@@ -46,7 +49,8 @@ record Candidate(
                 0,
                 values.isSet(id) ? values.get(id) : values.get(NODE_ID),
                 values.get(MEMBER_RAFT.at(0)),
-                values.isSet(http) || !values.isSet(HTTP_LISTEN) ? values.get(http) : local(values.get(HTTP_LISTEN)));
+                values.isSet(http) || !values.isSet(HTTP_LISTEN) ? values.get(http) : local(values.get(HTTP_LISTEN)),
+                values.isChanged(MEMBER_OBSERVER.at(0)));
     }
 
     /** Replaces a wildcard address, which cannot be connected to, with the loopback address. */

@@ -212,12 +212,19 @@ final class ConfigFile {
     private void members(int line, Node node) {
         List<Node> members = node instanceof SequenceNode sequence ? sequence.getValue() : List.of();
         values.listMembers(members.stream().map(ConfigFile::line).toList());
-        if (members.isEmpty() || members.size() > Settings.MAX_MEMBERS) {
-            String found = members.isEmpty() ? describe(node) : "a list of " + members.size();
-            problems.add(MEMBERS, line, "must be a list of 1 to " + Settings.MAX_MEMBERS + " members, but is " + found);
-        }
         for (int i = 0; i < members.size(); i++) {
             member(i, members.get(i));
+        }
+        long observers =
+                Candidate.all(values).stream().filter(Candidate::observer).count();
+        long voters = members.size() - observers;
+        if (members.isEmpty() || voters > Settings.MAX_MEMBERS || observers > Settings.MAX_OBSERVERS) {
+            String found = members.isEmpty() ? describe(node) : "a list of " + voters + " and " + observers;
+            problems.add(
+                    MEMBERS,
+                    line,
+                    "must be a list of up to " + Settings.MAX_MEMBERS + " voters and " + Settings.MAX_OBSERVERS
+                            + " observers, but is " + found);
         }
     }
 

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the configuration of a node: the defaults, then a file, then overrides. */
@@ -128,6 +130,18 @@ public final class ConfigLoader {
                         .toList();
     }
 
+    /** The IDs of the members that a file lists as observers, whatever else is wrong with it. */
+    public static Set<String> observers(Path file) {
+        return observers(read(file));
+    }
+
+    private static Set<String> observers(Values values) {
+        return Candidate.all(values).stream()
+                .filter(Candidate::observer)
+                .map(Candidate::name)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     private static Values read(Path file) {
         Values values = new Values();
         new ConfigFile(file, values).read();
@@ -158,6 +172,7 @@ public final class ConfigLoader {
                 values.require(Settings.CLUSTER_ID),
                 values.require(Settings.TRUST_NETWORK),
                 members,
+                observers(values),
                 new NodeConfig.Cluster(
                         forming(values, http, raft, members),
                         values.require(Settings.REJOIN),

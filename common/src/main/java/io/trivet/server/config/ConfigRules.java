@@ -99,7 +99,8 @@ final class ConfigRules {
     }
 
     private void checkComplete(Candidate member, int line) {
-        for (Setting<?> setting : Settings.ofMember(member.index())) {
+        int index = member.index();
+        for (Setting<?> setting : List.of(MEMBER_ID.at(index), MEMBER_RAFT.at(index), MEMBER_HTTP.at(index))) {
             if (!values.isSet(setting)) {
                 problems.add(setting.path(), line, "is missing; every member has id, raft and http");
             }

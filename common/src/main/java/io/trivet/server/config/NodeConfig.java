@@ -3,6 +3,7 @@ package io.trivet.server.config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     process
  * @param trustsNetwork whether the node may listen unprotected beyond loopback; see {@link ExposureRules}
  * @param members the cluster's members, in the order of the file; this node is one of them
+ * @param observers the IDs of those members that are to be observers
  */
 public record NodeConfig(
         String nodeId,
@@ -22,6 +24,7 @@ public record NodeConfig(
         String clusterId,
         boolean trustsNetwork,
         List<Member> members,
+        Set<String> observers,
         Cluster cluster,
         Http http,
         Raft raft,
@@ -33,6 +36,19 @@ public record NodeConfig(
 
     public NodeConfig {
         members = List.copyOf(members);
+        observers = Set.copyOf(observers);
+    }
+
+    /** The members that are not to be observers. They alone form a cluster, whether it is new or restored. */
+    public List<Member> voters() {
+        return members.stream()
+                .filter(member -> !observers.contains(member.id()))
+                .toList();
+    }
+
+    /** Whether this node is to be an observer. Once it is a member, the cluster decides that. */
+    public boolean isObserver() {
+        return observers.contains(nodeId);
     }
 
     /** This node's entry in the members. */
@@ -49,7 +65,7 @@ public record NodeConfig(
         throw new IllegalStateException(id + " is not among the members");
     }
 
-    /** A voter of the cluster, and where the others and the clients reach it. */
+    /** A member of the cluster, and where the others and the clients reach it. */
     public record Member(String id, Address raft, Address http) {}
 
     /**

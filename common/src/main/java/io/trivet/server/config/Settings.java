@@ -68,6 +68,11 @@ public final class Settings {
             "members[].raft", address(), "127.0.0.1:9080", "The member's peer address; write IPv6 as \"[::1]:9080\".");
     static final Setting<Address> MEMBER_HTTP =
             setting("members[].http", address(), "127.0.0.1:8080", "The member's advertised address for clients.");
+    static final Setting<Boolean> MEMBER_OBSERVER = setting(
+            "members[].observer",
+            yesOrNo(),
+            "false",
+            "Whether the member is to be an observer, which never votes. It is added after the voters have formed the cluster.");
 
     static final Setting<FormingPolicy> FORM = setting(
             "cluster.form",
@@ -409,7 +414,7 @@ public final class Settings {
 
     /** The settings of the member with that index. */
     static List<Setting<?>> ofMember(int index) {
-        return List.of(MEMBER_ID.at(index), MEMBER_RAFT.at(index), MEMBER_HTTP.at(index));
+        return List.of(MEMBER_ID.at(index), MEMBER_RAFT.at(index), MEMBER_HTTP.at(index), MEMBER_OBSERVER.at(index));
     }
 
     static boolean isOfMember(String path) {

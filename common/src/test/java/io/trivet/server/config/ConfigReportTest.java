@@ -191,12 +191,15 @@ class ConfigReportTest {
         String ten = IntStream.range(0, 10)
                 .mapToObj("  - {id: n%1$d, raft: 10.0.0.%1$d:1, http: 10.0.0.%1$d:2}\n"::formatted)
                 .collect(Collectors.joining());
-        String expected = "line 1  members: must be a list of 1 to 9 members, but is ";
+        String expected = "line 1  members: must be a list of up to 9 voters and 30 observers, but is ";
 
         assertProblem(expected + "an empty list", "{members: [], node_id: a}");
         assertProblem(expected + "empty", "members:\nnode_id: a\n");
         assertProblem(expected + "a section", "{members: {id: a}, node_id: a}");
-        assertProblem(expected + "a list of 10", "members:\n" + ten + "node_id: n1\n");
+        assertProblem(expected + "a list of 10 and 0", "members:\n" + ten + "node_id: n1\n");
+        assertProblem(
+                "line 12  node_id: must be one of n0, n1, n2, n3, n4, n5, n6, n7, n8, n9, but is a",
+                "members:\n" + ten.replace("n9,", "n9, observer: true,") + "node_id: a\n");
     }
 
     @Test

@@ -65,6 +65,7 @@ final class Samples {
         good.put("members[].id", "a-1");
         good.put("members[].raft", "a-1.example.org:7001");
         good.put("members[].http", "10.1.2.3:8181");
+        good.put("members[].observer", "true");
         good.put("cluster.form", "false");
         good.put("cluster.rejoin", "true");
         good.put("cluster.max_rejoins_per_day", "7");

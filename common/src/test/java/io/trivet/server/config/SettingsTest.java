@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,7 @@ class SettingsTest {
                 "orders.eu_1",
                 true,
                 List.of(new Member("a-1", new Address("a-1.example.org", 7001), new Address("10.1.2.3", 8181))),
+                Set.of("a-1"),
                 new NodeConfig.Cluster(FormingPolicy.NEVER, true, 7),
                 new Http(
                         new Address("0.0.0.0", 8181),

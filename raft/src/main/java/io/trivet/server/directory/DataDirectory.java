@@ -58,7 +58,7 @@ public final class DataDirectory implements AutoCloseable {
                 directory.update(NodeIdentity.fresh(config.nodeId(), config.clusterId()));
             }
             RestoreMarker.delete(directory.root);
-            directory.identity = IdentityRules.requireUsable(directory.identity, config.members(), directory.root);
+            directory.identity = IdentityRules.requireUsable(directory.identity, config.voters(), directory.root);
             if (!config.cluster().rejoins()) {
                 IdentityRules.requireNotRemoved(directory.identity, directory.root);
             }

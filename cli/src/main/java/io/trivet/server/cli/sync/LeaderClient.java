@@ -38,7 +38,7 @@ final class LeaderClient implements MemberSync.Nodes, AutoCloseable {
         return hint.members().stream()
                 .filter(member -> member.id().equals(hint.leader()))
                 .findAny()
-                .map(leader -> goal.voter(leader.id())
+                .map(leader -> goal.member(leader.id())
                         .map(listed -> listed.http().toString())
                         .orElse(leader.http()))
                 .map(address -> URI.create(hint.node().getScheme() + "://" + address))

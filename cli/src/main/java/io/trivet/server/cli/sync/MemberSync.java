@@ -118,7 +118,7 @@ final class MemberSync {
                 wasServed = true;
                 if (status.isPresent()) {
                     SyncPlan plan = new SyncPlan(goal, status.get());
-                    Optional<String> refusal = plan.refusal();
+                    Optional<String> refusal = plan.refusal().or(() -> plan.unaskedPromotion(begun));
                     if (refusal.isPresent()) {
                         throw stopped(refusal.get());
                     }
@@ -200,7 +200,7 @@ final class MemberSync {
     }
 
     private NodeConfig.Member listed(String id) {
-        return goal.voter(id).orElseThrow();
+        return goal.member(id).orElseThrow();
     }
 
     private void noteProgress(SyncPlan plan) {

@@ -9,10 +9,27 @@ import java.util.stream.Collectors;
 /**
  * The desired membership of a cluster.
  *
- * @param voters the members in the configuration
- * @param previous the members in the configuration that it replaces; empty if that is unknown
+ * @param wanted what the configuration lists
+ * @param previous what the configuration that it replaces lists; nothing if that is unknown
+ * @param promotes whether a listed voter that is an observer already gets a vote. The cluster does not record whether an operator has made
+ *     it one, or an unfinished sync
  */
-record MembershipGoal(String clusterId, List<Member> voters, List<Member> previous, Scope scope) {
+record MembershipGoal(String clusterId, Listing wanted, Listing previous, Scope scope, boolean promotes) {
+
+    /** @param observers the IDs of those members that are observers */
+    record Listing(List<Member> members, Set<String> observers) {
+        static final Listing NOTHING = ofVoters(List.of());
+
+        static Listing ofVoters(List<Member> voters) {
+            return new Listing(voters, Set.of());
+        }
+
+        private Set<String> identities() {
+            return members.stream()
+                    .map(member -> member.id() + "=" + member.raft())
+                    .collect(Collectors.toSet());
+        }
+    }
 
     /** Which kinds of changes are allowed. */
     enum Scope {
@@ -28,21 +45,28 @@ record MembershipGoal(String clusterId, List<Member> voters, List<Member> previo
         return scope == Scope.PREPARATION;
     }
 
-    Optional<Member> voter(String id) {
-        return voters.stream().filter(voter -> voter.id().equals(id)).findAny();
+    Optional<Member> member(String id) {
+        return wanted.members().stream()
+                .filter(member -> member.id().equals(id))
+                .findAny();
+    }
+
+    boolean isVoter(String id) {
+        return member(id).isPresent() && !isObserver(id);
+    }
+
+    boolean isObserver(String id) {
+        return wanted.observers().contains(id);
     }
 
     /**
-     * Whether both configurations list the same members. A preparation changes no HTTP addresses, so it ignores them.
+     * Whether both configurations list the same members in the same roles. A preparation changes no HTTP addresses, so it ignores them.
      */
     boolean isUnchanged() {
-        return isPreparation()
-                ? identities(voters).equals(identities(previous))
-                : Set.copyOf(voters).equals(Set.copyOf(previous));
-    }
-
-    private static Set<String> identities(List<Member> members) {
-        return members.stream().map(member -> member.id() + "=" + member.raft()).collect(Collectors.toSet());
+        return wanted.observers().equals(previous.observers())
+                && (isPreparation()
+                        ? wanted.identities().equals(previous.identities())
+                        : Set.copyOf(wanted.members()).equals(Set.copyOf(previous.members())));
     }
 
     /**
@@ -51,7 +75,7 @@ record MembershipGoal(String clusterId, List<Member> voters, List<Member> previo
      * previous configuration has it or it is a surplus pod.
      */
     boolean drops(String id, String raft) {
-        return identities(previous).contains(id + "=" + raft) || isPod(id, raft);
+        return previous.identities().contains(id + "=" + raft) || isPod(id, raft);
     }
 
     /**
@@ -61,6 +85,6 @@ record MembershipGoal(String clusterId, List<Member> voters, List<Member> previo
     private boolean isPod(String id, String raft) {
         String first = id.replaceFirst("-[0-9]+$", "-0");
         return raft.startsWith(id + ".")
-                && identities(voters).contains(first + "=" + first + raft.substring(id.length()));
+                && wanted.identities().contains(first + "=" + first + raft.substring(id.length()));
     }
 }

@@ -4,6 +4,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.PollTimeout;
+import io.trivet.server.cli.sync.MembershipGoal.Listing;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.text.Text;
@@ -78,7 +79,8 @@ public final class PlannedTakeover {
                     .orElseThrow(() -> lines.stopped("there is no member " + Text.line(id), false));
             voters.add(new NodeConfig.Member(id, Address.parse(member.raft()), Address.parse(member.http())));
         }
-        return new MembershipGoal(status.clusterId(), voters, List.of(), MembershipGoal.Scope.VOTES);
+        return new MembershipGoal(
+                status.clusterId(), Listing.ofVoters(voters), Listing.NOTHING, MembershipGoal.Scope.VOTES, true);
     }
 
     /** Uses only the operator's endpoints, as the members' own addresses may be unreachable. */

@@ -4,16 +4,15 @@ import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.sync.MemberSync.Limit;
+import io.trivet.server.cli.sync.MembershipGoal.Listing;
 import io.trivet.server.cli.sync.MembershipGoal.Scope;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.Installation;
-import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,8 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sync",
         description = {
-            "Makes the members in --config the voters of the cluster. It waits for a leader, and then adds, promotes and removes one member at a time, and updates their http addresses. If it is interrupted, run it again.",
-            "Listed observers are promoted. Unlisted observers stay, unless --previous lists them or they are pods of the same StatefulSet."
+            "Gives the cluster the voters and observers that --config lists. It waits for a leader, and then adds, promotes, demotes and removes one member at a time, and updates their http addresses. If it is interrupted, run it again.",
+            "An observer that is listed as a voter needs --promote. Unlisted observers stay, unless --previous lists them or they are pods of the same StatefulSet."
         })
 public final class SyncCommand extends ClusterCommand {
 
@@ -35,6 +34,11 @@ public final class SyncCommand extends ClusterCommand {
             description =
                     "only adds new members as observers and demotes surplus voters, before their nodes start and stop")
     private boolean isPreparation;
+
+    @Option(
+            names = "--promote",
+            description = "lets observers vote that --config lists as voters, as after --prepare or an interruption")
+    private boolean promotes;
 
     @Option(
             names = "--previous",
@@ -76,12 +80,14 @@ public final class SyncCommand extends ClusterCommand {
             throw misuse("name the configuration that lists the members with --config FILE");
         }
         String clusterId = ConfigLoader.clusterId(config);
-        List<Member> voters = ConfigLoader.members(config);
         return new MembershipGoal(
                 clusterId,
-                voters,
-                previous == null ? List.of() : ConfigLoader.legibleMembers(previous),
-                isPreparation ? Scope.PREPARATION : Scope.ALL);
+                new Listing(ConfigLoader.members(config), ConfigLoader.observers(config)),
+                previous == null
+                        ? Listing.NOTHING
+                        : new Listing(ConfigLoader.legibleMembers(previous), ConfigLoader.observers(previous)),
+                isPreparation ? Scope.PREPARATION : Scope.ALL,
+                promotes);
     }
 
     private void report(SyncPlan plan) {
@@ -106,9 +112,11 @@ public final class SyncCommand extends ClusterCommand {
     }
 
     private final class Lines implements MemberSync.Report {
+        private boolean hasAdded;
 
         @Override
         public void begins(Step step) {
+            hasAdded |= step.change() == Step.Change.ADD;
             show(step.toString());
         }
 
@@ -119,8 +127,9 @@ public final class SyncCommand extends ClusterCommand {
 
         @Override
         public ClusterException stopped(String reason, boolean isTransient) {
-            return new ClusterException("the members are not in sync: " + reason
-                    + (isTransient ? "; run the command again to continue" : ""));
+            String again =
+                    "; run the command again to continue" + (hasAdded && !isPreparation ? ", with --promote" : "");
+            return new ClusterException("the members are not in sync: " + reason + (isTransient ? again : ""));
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,13 +27,14 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>Surplus voters that are down or still joining leave. The former only enlarge the quorum, and the latter block all other changes.
  *   <li>New members are added as observers, which count for no quorum even if they never start.
- *   <li>They are promoted once all of them have caught up.
+ *   <li>The listed voters are promoted once all of them have caught up.
  *   <li>The other surplus voters leave while all remaining voters are healthy. A leader transfers leadership first.
  *   <li>Surplus observers are removed.
  *   <li>Members get their listed HTTP addresses.
  * </ol>
  *
- * <p>With a narrower {@link Scope}, voters leave by becoming observers, and steps 5 and 6 are omitted. A preparation also omits step 3.
+ * <p>A voter that is listed as an observer leaves by becoming one. With a narrower {@link Scope}, all voters do, and steps 5 and 6 are omitted.
+ * A preparation also omits step 3.
  */
 record SyncPlan(MembershipGoal goal, ClusterStatus status) {
     /** Why the goal does not fit this cluster; waiting does not help. */
@@ -40,22 +42,38 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
         if (!status.clusterId().equals(goal.clusterId())) {
             return Optional.of("the configuration is of cluster " + goal.clusterId() + ", but " + status.node()
                     + " is of cluster " + status.clusterId());
-        } else if (members(this::isListed).isEmpty()) {
-            return Optional.of("the configuration lists none of the cluster's members");
+        } else if (members(this::isListedVoter).isEmpty()) {
+            return Optional.of("the configuration lists none of the cluster's members as a voter");
         } else if (goal.isPreparation() && members(this::staysVoter).isEmpty()) {
             return Optional.of("the configuration lists none of the cluster's voters; leave out --prepare");
         } else if (goal.scope() == Scope.VOTES
-                && members(member -> !isListed(member)).size() > Settings.MAX_OBSERVERS) {
-            return Optional.of(
-                    "there would be " + members(member -> !isListed(member)).size()
-                            + " observers, and a cluster has at most " + Settings.MAX_OBSERVERS);
+                && members(member -> !isListedVoter(member)).size() > Settings.MAX_OBSERVERS) {
+            return Optional.of("there would be "
+                    + members(member -> !isListedVoter(member)).size() + " observers, and a cluster has at most "
+                    + Settings.MAX_OBSERVERS);
         } else if (goal.scope() == Scope.VOTES
-                && members(this::isListed).size() < goal.voters().size()) {
+                && members(this::isListedVoter).size() < goal.wanted().members().size()) {
             return Optional.of("another command has removed a member that is to vote");
         }
-        return goal.voters().stream()
+        return goal.wanted().members().stream()
                 .flatMap(listed -> status.members().stream().flatMap(member -> conflict(listed, member).stream()))
                 .findFirst();
+    }
+
+    /**
+     * Why the goal is refused if it would give a vote to an observer that may be meant to stay one.
+     *
+     * @param begun the steps of this command so far
+     */
+    Optional<String> unaskedPromotion(Set<Step> begun) {
+        if (goal.promotes() || goal.isPreparation()) {
+            return Optional.empty();
+        }
+        return first(
+                member -> awaitsPromotion(member) && !begun.contains(new Step(Change.ADD, member.id())),
+                member -> Optional.of(
+                        "is an observer, but the configuration lists it as a voter; to keep it an observer, give it"
+                                + " \"observer: true\" there, and to let it vote, add --promote"));
     }
 
     private static Optional<String> conflict(NodeConfig.Member listed, Member member) {
@@ -75,7 +93,7 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
         List<Step> steps = new ArrayList<>();
         List<Member> idle = idle();
         idle.forEach(member -> steps.add(leave(member)));
-        List<String> missing = goal.voters().stream()
+        List<String> missing = goal.wanted().members().stream()
                 .map(NodeConfig.Member::id)
                 .filter(id -> members(member -> member.id().equals(id)).isEmpty())
                 .toList();
@@ -87,7 +105,8 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
         if (!goal.isPreparation()) {
             int staying = members(this::staysVoter).size();
             for (String id : Stream.concat(
-                            members(this::awaitsPromotion).stream().map(Member::id), missing.stream())
+                            members(this::awaitsPromotion).stream().map(Member::id),
+                            missing.stream().filter(goal::isVoter))
                     .toList()) {
                 staying++;
                 if (staying + leaving.size() > Settings.MAX_MEMBERS) {
@@ -107,7 +126,7 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
 
     /** The listed members whose HTTP address differs from the configured one. */
     private List<Member> outdated() {
-        return members(member -> goal.voter(member.id())
+        return members(member -> goal.member(member.id())
                 .filter(listed -> !listed.http().toString().equals(member.http()))
                 .isPresent());
     }
@@ -131,11 +150,12 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
     }
 
     private Step leave(Member member) {
-        return new Step(goal.scope() == Scope.ALL ? Change.REMOVE : Change.DEMOTE, member.id());
+        boolean stays = goal.scope() != Scope.ALL || goal.isObserver(member.id());
+        return new Step(stays ? Change.DEMOTE : Change.REMOVE, member.id());
     }
 
     private String successor() {
-        return members(this::isListed).stream()
+        return members(this::isListedVoter).stream()
                 .max(Comparator.comparing(this::staysVoter)
                         .thenComparingInt(member -> Objects.requireNonNullElse(member.leaderPriority(), 0)))
                 .orElseThrow()
@@ -157,9 +177,9 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
         if (steps.isEmpty()) {
             return unfit(member -> staysVoter(member) && !member.votes());
         } else if (!idle().isEmpty()) {
-            boolean hasFit = members(this::isListed).stream()
+            boolean hasFit = members(this::isListedVoter).stream()
                     .anyMatch(member -> trouble(member).isEmpty());
-            return hasFit ? Optional.empty() : unfit(this::isListed);
+            return hasFit ? Optional.empty() : unfit(this::isListedVoter);
         }
         return switch (steps.get(0).change()) {
             case ADD, UPDATE -> Optional.empty();
@@ -167,13 +187,13 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
             case LEAD, DEMOTE, REMOVE ->
                 members(this::isSurplusVoter).isEmpty()
                         ? Optional.empty()
-                        : unfit(member -> goal.isPreparation() ? staysVoter(member) : isListed(member));
+                        : unfit(member -> goal.isPreparation() ? staysVoter(member) : isListedVoter(member));
         };
     }
 
     /** Why a listed member could not vote now, even if it caught up. */
     Optional<String> defect() {
-        return first(this::isListed, SyncPlan::defect);
+        return first(this::isListedVoter, SyncPlan::defect);
     }
 
     private Optional<String> unfit(Predicate<Member> which) {
@@ -209,7 +229,7 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
 
     /** The listed members that have not caught up yet. */
     List<Member> catchingUp() {
-        return members(member -> isListed(member) && !MemberProgress.hasCaughtUp(member));
+        return members(member -> isListedVoter(member) && !MemberProgress.hasCaughtUp(member));
     }
 
     /** The unlisted observers that stay. */
@@ -221,24 +241,24 @@ record SyncPlan(MembershipGoal goal, ClusterStatus status) {
         return member.votes() && MemberProgress.votes(member);
     }
 
-    private boolean isListed(Member member) {
-        return goal.voter(member.id()).isPresent();
+    private boolean isListedVoter(Member member) {
+        return goal.isVoter(member.id());
     }
 
     private boolean staysVoter(Member member) {
-        return isListed(member) && !member.observer();
+        return isListedVoter(member) && !member.observer();
     }
 
     private boolean awaitsPromotion(Member member) {
-        return isListed(member) && member.observer();
+        return isListedVoter(member) && member.observer();
     }
 
     private boolean isSurplusVoter(Member member) {
-        return !isListed(member) && !member.observer();
+        return !isListedVoter(member) && !member.observer();
     }
 
     private boolean isUnlistedObserver(Member member) {
-        return !isListed(member) && member.observer();
+        return goal.member(member.id()).isEmpty() && member.observer();
     }
 
     private boolean leads(Member member) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
+import io.trivet.server.cli.sync.MembershipGoal.Listing;
 import io.trivet.server.cli.sync.MembershipGoal.Scope;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
@@ -32,6 +33,10 @@ class SyncPlanTest {
             LFF       | 013   | ADD 3, DEMOTE 2            | ADD 3, PROMOTE 3, REMOVE 2
             LFD       | 013   | DEMOTE 2, ADD 3            | REMOVE 2, ADD 3, PROMOTE 3
             LFFFFFFFFo | 123456789 | LEAD 1, DEMOTE 0      | LEAD 1, REMOVE 0, PROMOTE 9
+            LFFo      | 012+3 | ''                         | ''
+            LFF       | 012+3 | ADD 3                      | ADD 3
+            LFD       | 01+2  | DEMOTE 2                   | DEMOTE 2
+            LFFo      | 123+0 | LEAD 1, DEMOTE 0           | PROMOTE 3, LEAD 1, DEMOTE 0
             """)
     void when_aClusterIsOnItsWay_then_theStepsFollowFromItsStatus(
             String roles, String listed, String prepared, String all) {
@@ -61,7 +66,9 @@ class SyncPlanTest {
             LFD   | 01234 | true  | ''
             oLo   | 02    | true  | the configuration lists none of the cluster's voters; leave out --prepare
             oLo   | 02    | false | ''
-            LFF   | 345   | false | the configuration lists none of the cluster's members
+            LFF   | 345   | false | the configuration lists none of the cluster's members as a voter
+            LFF   | +012  | false | the configuration lists none of the cluster's members as a voter
+            LFFd  | 01+23 | false | ''
             lF    | 1     | true  | t-0 is handing over its leadership
             """)
     void when_theNextStepIsUnsafe_then_itSaysWhy(String roles, String listed, boolean isPreparation, String reason) {
@@ -82,9 +89,11 @@ class SyncPlanTest {
             String cluster, String id, String raft, String http, String reason) {
         MembershipGoal goal = new MembershipGoal(
                 cluster,
-                List.of(pod(0), new NodeConfig.Member(id, new Address(raft, 1), new Address(http, 2))),
-                List.of(),
-                Scope.ALL);
+                Listing.ofVoters(
+                        List.of(pod(0), new NodeConfig.Member(id, new Address(raft, 1), new Address(http, 2)))),
+                Listing.NOTHING,
+                Scope.ALL,
+                true);
 
         assertEquals(
                 reason, new SyncPlan(goal, status("LF")).refusal().orElse("").replaceFirst(";.*", ""));
@@ -103,7 +112,11 @@ class SyncPlanTest {
     void when_anObserverIsUnlisted_then_onlyAPodOrAPreviousMemberIsDropped(String id, String raft, boolean isDropped) {
         NodeConfig.Member old = new NodeConfig.Member("old", new Address("old", 1), new Address("old", 2));
 
-        assertEquals(isDropped, new MembershipGoal("c", List.of(pod(0)), List.of(old), Scope.ALL).drops(id, raft));
+        assertEquals(
+                isDropped,
+                new MembershipGoal(
+                                "c", Listing.ofVoters(List.of(pod(0))), Listing.ofVoters(List.of(old)), Scope.ALL, true)
+                        .drops(id, raft));
     }
 
     @ParameterizedTest
@@ -131,7 +144,20 @@ class SyncPlanTest {
         ClusterStatus status = status("LF");
 
         assertEquals(
-                steps, steps(new SyncPlan(new MembershipGoal("c", List.of(pod(0), moved), List.of(), scope), status)));
+                steps,
+                steps(new SyncPlan(
+                        new MembershipGoal("c", Listing.ofVoters(List.of(pod(0), moved)), Listing.NOTHING, scope, true),
+                        status)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"01+2, true", "012, false", "0+12, false"})
+    void when_onlyARoleChanges_then_thereIsSomethingToDo(String previous, boolean isUnchanged) {
+        for (Scope scope : List.of(Scope.ALL, Scope.PREPARATION)) {
+            assertEquals(
+                    isUnchanged,
+                    new MembershipGoal("c", listing("01+2"), listing(previous), scope, false).isUnchanged());
+        }
     }
 
     private static String steps(SyncPlan plan) {
@@ -145,10 +171,20 @@ class SyncPlanTest {
     }
 
     private static SyncPlan plan(String roles, String listed, Scope scope) {
-        return new SyncPlan(
-                new MembershipGoal(
-                        "c", listed.chars().mapToObj(digit -> pod(digit - '0')).toList(), List.of(), scope),
-                status(roles));
+        return new SyncPlan(new MembershipGoal("c", listing(listed), Listing.NOTHING, scope, true), status(roles));
+    }
+
+    /** The digits of the voters, and after a plus those of the observers. */
+    private static Listing listing(String listed) {
+        return new Listing(
+                pods(listed.replace("+", "")),
+                pods(listed.replaceFirst("\\d*\\+?", "")).stream()
+                        .map(NodeConfig.Member::id)
+                        .collect(Collectors.toSet()));
+    }
+
+    private static List<NodeConfig.Member> pods(String digits) {
+        return digits.chars().mapToObj(digit -> pod(digit - '0')).toList();
     }
 
     private static NodeConfig.Member pod(int number) {

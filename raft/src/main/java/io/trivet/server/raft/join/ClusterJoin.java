@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +49,7 @@ public final class ClusterJoin {
      */
     public static Introduction newcomer(NodeConfig config, NodeIdentity identity, Holder order) {
         List<Member> members = identity.incarnation() != null || JoinRules.mayForm(config, identity, order)
-                ? config.members().stream().map(Members::unjoined).toList()
+                ? config.voters().stream().map(Members::unjoined).toList()
                 : List.of();
         return new Introduction(
                 identity.at(Instant.now()),
@@ -92,7 +94,7 @@ public final class ClusterJoin {
         return members;
     }
 
-    /** Warns if the configuration lists other members than the cluster, whose list takes precedence. */
+    /** Warns if the configuration lists other members or roles than the cluster, whose list takes precedence. */
     private static void compareLists(NodeConfig config, Members members) {
         // Configurations need not list observers: there may be more than fit.
         List<NodeConfig.Member> there = members.list().stream()
@@ -100,7 +102,13 @@ public final class ClusterJoin {
                         || config.members().stream()
                                 .anyMatch(listed -> listed.id().equals(member.id())))
                 .toList();
-        String lists = Differences.between(config.members(), there);
+        Stream<String> roles = there.stream()
+                .map(NodeConfig.Member::id)
+                .filter(id -> members.isObserver(id) != config.observers().contains(id))
+                .map(id -> id + " is an observer " + (members.isObserver(id) ? "there" : "here") + " only");
+        String lists = Stream.concat(Stream.of(Differences.between(config.members(), there)), roles)
+                .filter(difference -> !difference.isEmpty())
+                .collect(Collectors.joining(", "));
         if (members.current().index() > 0 && !lists.isEmpty()) {
             LOG.warn(
                     "the configuration here and the cluster there list different members, and the cluster's count: {}",

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Decides how a node becomes part of a cluster, before it exchanges any Raft message: the fourth phase of a start.
  *
  * <ul>
- *   <li>If all members in the configuration are new and started with the same data, they form the cluster, as far as
- *       {@code cluster.form} allows each of them. The one with the smallest id decides, and the others follow it.
+ *   <li>If all voters in the configuration are new and started with the same data, they form the cluster, as far as
+ *       {@code cluster.form} allows each of them. The one with the smallest id decides, and the others follow it. Observers
+ *       are added afterwards.
  *   <li>If there is a cluster and this node was added to it, the node joins.
  *   <li>If the cluster knows this node with another data directory, the node has lost its disk. It may have voted and
  *       acknowledged entries that it no longer knows (Ongaro's dissertation, 3.8, requires both to be persistent), so
@@ -73,7 +75,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 .filter(other -> other.getValue().isMember())
                 .min(Comparator.comparing(other -> !other.getValue().confirmed()))
                 .map(member -> join(member.getKey(), member.getValue()))
-                .orElseGet(() -> form(others, order, freshId));
+                .orElseGet(() -> form(ofVoters(others), order, freshId));
     }
 
     // ------------------------------------------------------------------ joining a cluster
@@ -109,10 +111,11 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                             + Installation.file("docs/tokens.md") + ")");
         } else if (known == null) {
             return Step.waiting("waits to be added: the cluster of " + source.id() + " has no member " + self.nodeId()
-                    + "; add it with this command, and with --observer if it is not to vote: "
+                    + "; add it with this command"
+                    + (config.isObserver() ? ": " : ", and with --observer if it is not to vote: ")
                     + Installation.command("member add ")
                     + self.nodeId() + " --raft " + config.self().raft() + " --http "
-                    + config.self().http() + endpoint(source));
+                    + config.self().http() + (config.isObserver() ? " --observer" : "") + endpoint(source));
         } else if (!known.instance().isEmpty() && !introduction.confirmed()) {
             return Step.waiting(
                     introduction.leader().equals(self.nodeId()) ? stillLeads(source) : withoutQuorum(source));
@@ -190,6 +193,9 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
 
     /** Whether a node that is in no cluster yet may be a founder. A restore is an operator's decision to form one. */
     static boolean mayForm(NodeConfig config, NodeIdentity node, Holder order) {
+        if (config.isObserver()) {
+            return false;
+        }
         return !node.origin().equals(NodeIdentity.EMPTY)
                 || switch (config.cluster().forming()) {
                     case BY_THEMSELVES -> true;
@@ -204,8 +210,19 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
                 && (other.requiresTokens() || !config.auth().isOn());
     }
 
+    private Responses<NodeConfig.Member, Introduction> ofVoters(Responses<NodeConfig.Member, Introduction> others) {
+        Map<NodeConfig.Member, Introduction> received = new LinkedHashMap<>(others.received());
+        Map<NodeConfig.Member, String> failures = new LinkedHashMap<>(others.failures());
+        received.keySet().retainAll(config.voters());
+        failures.keySet().retainAll(config.voters());
+        return new Responses<>(received, failures);
+    }
+
+    /** @param others the introductions of the other voters in the configuration */
     private Step form(Responses<NodeConfig.Member, Introduction> others, Holder order, String freshId) {
-        if (!mayForm(config, self, order)) {
+        if (config.isObserver()) {
+            return Step.waiting("waits for the voters to form a cluster: its configuration lists it as an observer");
+        } else if (!mayForm(config, self, order)) {
             return Step.waiting(withoutCluster(others));
         }
         for (Map.Entry<NodeConfig.Member, Introduction> other :
@@ -216,7 +233,7 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             }
         }
         List<Member> members = new ArrayList<>();
-        for (NodeConfig.Member member : config.members()) {
+        for (NodeConfig.Member member : config.voters()) {
             Introduction other = others.received().get(member);
             if (other == null && !member.id().equals(self.nodeId())) {
                 return Step.waiting("waits for " + names(others.failures().keySet())
@@ -289,10 +306,11 @@ public record JoinRules(NodeConfig config, NodeIdentity self, Path root) {
             return introduction.requiresTokens() && !config.auth().isOn()
                     ? "waits for " + member.id()
                             + ", which has a root token, unlike this node: set auth.root_token_file here"
-                    : "waits for " + member.id() + ", which has cluster.form off, or has not seen trivet init yet";
+                    : "waits for " + member.id()
+                            + ", which has cluster.form off, lists itself as an observer, or has not seen trivet init yet";
         }
         String lists = Differences.between(
-                config.members(),
+                config.voters(),
                 introduction.membership().members().stream()
                         .map(Members::addressed)
                         .toList());

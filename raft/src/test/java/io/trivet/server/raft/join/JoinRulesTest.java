@@ -147,6 +147,27 @@ class JoinRulesTest {
     }
 
     @Test
+    void when_anObserverIsListed_then_theVotersFormTheClusterWithoutIt_ifAllAgree() throws Exception {
+        Introduction listsThreeVoters = founder("n2");
+        settings.add("members[2].observer=true");
+        assertEquals("n1, n2", next(founder("n2")).admitted().incarnation().names());
+        assertEquals(
+                "n1, n2",
+                next(founder("n2"), founder("n3")).admitted().incarnation().names());
+        assertWaits("n3 is listed there only", next(listsThreeVoters));
+        assertWaits("waits for a quorum", next(founder("n2"), running(member(1), false)));
+    }
+
+    @Test
+    void when_theNodeIsListedAsAnObserver_then_itFormsNoCluster() throws Exception {
+        settings.add("members[0].observer=true");
+        assertWaits("waits for the voters", next(founder("n2"), founder("n3")));
+        assertEquals(
+                List.of(),
+                ClusterJoin.newcomer(config(3), self, order).membership().members());
+    }
+
+    @Test
     void when_emptyNodesOfANetworkHaveNoOrder_then_theyWaitForInit_andLetNoOtherFormWithThem() throws Exception {
         order = Holder.NONE;
         assertWaits("waits for trivet init: all members have empty", next(founder("n2"), founder("n3")));

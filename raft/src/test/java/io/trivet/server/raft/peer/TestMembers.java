@@ -59,6 +59,7 @@ public final class TestMembers implements AutoCloseable {
                 "test",
                 false,
                 List.of(new NodeConfig.Member(id, raft, raft)),
+                base.observers(),
                 base.cluster(),
                 base.http(),
                 base.raft(),

@@ -87,6 +87,7 @@ final class SimulatedStart {
                 "simulation",
                 false,
                 listed,
+                base.observers(),
                 base.cluster(),
                 base.http(),
                 base.raft(),
