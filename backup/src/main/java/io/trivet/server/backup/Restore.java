@@ -12,6 +12,7 @@ import io.trivet.server.directory.DataRemoval;
 import io.trivet.server.directory.NodeIdentity;
 import io.trivet.server.directory.NodeIdentity.State;
 import io.trivet.server.directory.Origin;
+import io.trivet.server.directory.Takeover;
 import io.trivet.server.etcdfile.AccountWarnings;
 import io.trivet.server.etcdfile.RecordLimits;
 import io.trivet.server.failure.Refusal;
@@ -82,7 +83,7 @@ public final class Restore {
             List<String> warnings) {}
 
     /** The default for a file of etcd, which does not say how old it is. */
-    private static final long ETCD_BUMP = 1_000_000;
+    private static final long ETCD_BUMP = Takeover.MIN_BUMP;
 
     private final NodeConfig config;
     private final Path root;
@@ -95,7 +96,7 @@ public final class Restore {
 
     /**
      * @param bump how far above the backup's revision the new cluster begins, at least 0; null for an {@link AgeBump}.
-     *     For a file of etcd, null is a million, provided that the result is above the revision of the directory that is moved aside
+     *     For a file of etcd, null is a billion, provided that the result is above the revision of the directory that is moved aside
      * @param moveAside whether a directory that holds data is moved aside; otherwise it is refused
      * @param choice null refuses a backup that has tokens or users
      * @param version the version of this software

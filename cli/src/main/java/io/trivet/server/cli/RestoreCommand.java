@@ -48,7 +48,7 @@ final class RestoreCommand extends ToolCommand {
             description =
                     "starts the new cluster exactly N revisions above the backup; must be the same on all members, and exceed the"
                             + " revisions made since, also by earlier restores; by default the bump grows with the backup's age, and is"
-                            + " 1000000 for a file of etcd")
+                            + " a billion for a file of etcd")
     private @Nullable Long bump;
 
     @Override

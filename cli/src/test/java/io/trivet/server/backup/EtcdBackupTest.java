@@ -112,13 +112,13 @@ class EtcdBackupTest {
     void when_theOldNodeIsBeyondTheDefaultBump_then_thatIsRefused() throws Exception {
         Path config = Files.writeString(folder.resolve("node.yaml"), "data_dir: " + folder.resolve("data"));
         String file = write().toString();
-        trivet("restore", file, "--config=" + config, "--bump-revision=1000000").succeeds();
+        trivet("restore", file, "--config=" + config).succeeds();
         try (DataDirectory ran = DataDirectory.stopped(folder.resolve("data"))) {
             ran.update(ran.identity().with(NodeIdentity.State.MEMBER, NodeIdentity.EMPTY));
         }
 
         trivet("restore", file, "--config=" + config, "--move-aside")
-                .fails(4, "give --bump-revision 3000000, on all members");
+                .fails(4, "give --bump-revision 3000000000, on all members");
     }
 
     private static ByteString text(String text) {
