@@ -102,6 +102,7 @@ class InitCommandTest {
         Disk.deleteTree(directory.resolve("n2"));
 
         start("n1", "n2");
+        awaitReason("n1", "waits for n3");
         at("n1", "init", "--wait=1s").fails(9, "no cluster has formed in 1s: n1 waits for n3");
         start("n3");
         at("n1", "init").succeeds("exists already");
