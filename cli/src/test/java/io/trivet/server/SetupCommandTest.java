@@ -193,6 +193,19 @@ class SetupCommandTest {
         assertEquals(3, checked(file("c")).members().size());
     }
 
+    @Test
+    void when_theOperatorMarksAnObserver_then_allServersGetTheMark() throws Exception {
+        setup(TWO).succeeds();
+        Path config = file("operator/trivet.yaml");
+        Files.writeString(
+                config, Files.readString(config).replace("10.0.0.2:8001\"}", "10.0.0.2:8001\", observer: true}"));
+        setup("c=10.0.0.3").succeeds();
+
+        for (String server : List.of("a", "b", "c")) {
+            assertEquals(List.of("b"), List.copyOf(checked(file(server)).observers()), server);
+        }
+    }
+
     /** Leaves the files up to each point of a run, and the next one unfinished. */
     @Test
     void when_aRunWasInterrupted_then_theNextCompletesIt_andKeepsItsSecrets() throws Exception {

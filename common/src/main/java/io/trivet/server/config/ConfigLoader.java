@@ -54,18 +54,6 @@ public final class ConfigLoader {
     }
 
     /**
-     * How a client on the node's own machine reaches the members in a file, or null if the file lists none. The file
-     * need not have a node_id.
-     *
-     * @throws ConfigException when the file cannot be read, or has an error
-     */
-    public static @Nullable LocalEndpoints local(Path file) throws ConfigException {
-        Values values = read(file);
-        values.problems.throwIfAny(file.toString());
-        return values.memberLines() == null ? null : LocalEndpoints.of(values);
-    }
-
-    /**
      * The endpoints at which clients reach the members in a file, such as {@code https://10.0.0.1:8001}. The file need not have a node_id.
      *
      * @throws ConfigException when the file cannot be read, or has an error

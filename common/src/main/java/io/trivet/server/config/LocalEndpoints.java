@@ -34,7 +34,7 @@ public record LocalEndpoints(
         return values.memberLines() != null || values.isSet(Settings.HTTP_LISTEN) ? of(values) : null;
     }
 
-    static LocalEndpoints of(Values values) {
+    private static LocalEndpoints of(Values values) {
         Path certificate = values.require(Settings.HTTP_CERTIFICATE);
         boolean hasTls = !certificate.equals(ValueType.NONE);
         List<Address> addresses = new ArrayList<>();

@@ -1,13 +1,12 @@
 package io.trivet.server.cli.setup;
 
 import io.trivet.server.config.ConfigException;
-import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.MemberList;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -17,7 +16,7 @@ final class Configurations {
 
     private Configurations() {}
 
-    static String ofServer(String clusterId, Member self, List<Member> members) {
+    static String ofServer(String clusterId, Member self, MemberList members) {
         return String.format(
                 Locale.ROOT, """
                 # A node of a Trivet cluster. $CONFIG_DIR is this file's directory. $STATE_DIR is /var/lib/trivet if that is /etc/trivet,
@@ -45,7 +44,7 @@ final class Configurations {
         return address.isLoopback() || address.isLiteral() ? "" : "  listen: 0.0.0.0:" + address.port() + "\n";
     }
 
-    static String ofOperator(String clusterId, List<Member> members) {
+    static String ofOperator(String clusterId, MemberList members) {
         return String.format(Locale.ROOT, """
                 # What the command line needs for a Trivet cluster. Name this file in TRIVET_CONFIG, or with --config.
                 cluster_id: "%s"
@@ -63,8 +62,8 @@ final class Configurations {
     }
 
     /** The text of an existing file with other members. All else in it stays, as the operator may have added settings. */
-    static String withMembers(Path file, List<Member> members) throws SetupException, ConfigException, IOException {
-        List<Member> listed = ConfigLoader.members(file);
+    static String withMembers(Path file, MemberList members) throws SetupException, ConfigException, IOException {
+        MemberList listed = MemberList.read(file);
         String text = TextFile.read(file);
         if (!listed.equals(members) && !text.contains(list(listed))) {
             throw new SetupException(file + " has a list of members in another format; replace it with:\n"
@@ -73,10 +72,11 @@ final class Configurations {
         return text.replace(list(listed), list(members));
     }
 
-    private static String list(List<Member> members) {
-        return members.stream()
-                .map(member -> "  - {id: \"" + member.id() + "\", raft: \"" + member.raft() + "\", http: \""
-                        + member.http() + "\"}\n")
+    private static String list(MemberList members) {
+        return members.members().stream()
+                .map(member ->
+                        "  - {id: \"" + member.id() + "\", raft: \"" + member.raft() + "\", http: \"" + member.http()
+                                + "\"" + (members.observers().contains(member.id()) ? ", observer: true}\n" : "}\n"))
                 .collect(Collectors.joining("", "members:\n", ""));
     }
 }

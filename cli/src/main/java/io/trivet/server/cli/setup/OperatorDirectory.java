@@ -2,6 +2,7 @@ package io.trivet.server.cli.setup;
 
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.MemberList;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.config.NodeConfig.Secret;
 import io.trivet.server.tls.CertificateAuthority;
@@ -22,7 +23,7 @@ import java.util.List;
 record OperatorDirectory(
         Path path,
         String clusterId,
-        List<Member> members,
+        MemberList listed,
         CertificateAuthority authority,
         Secret token,
         String configuration) {
@@ -38,10 +39,10 @@ record OperatorDirectory(
         Path config = path.resolve(Configurations.FILE);
         boolean isConfigured = Disk.exists(config);
         String clusterId = isConfigured ? ConfigLoader.clusterId(config) : newClusterId(cluster);
-        List<Member> earlier = isConfigured ? ConfigLoader.members(config) : List.of();
-        List<Member> members = MemberArguments.merge(earlier, named);
+        MemberList earlier = isConfigured ? MemberList.read(config) : MemberList.NOTHING;
+        MemberList members = new MemberList(MemberArguments.merge(earlier.members(), named), earlier.observers());
         try {
-            MemberArguments.requireOneCluster(members);
+            MemberArguments.requireOneCluster(members.members());
         } catch (SetupException e) {
             throw isConfigured
                     ? new SetupException(e.getMessage() + ". To drop an earlier member, delete its line in " + config)

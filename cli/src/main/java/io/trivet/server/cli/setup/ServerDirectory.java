@@ -58,8 +58,8 @@ record ServerDirectory(
             }
         }
         String configuration = Disk.exists(config)
-                ? Configurations.withMembers(config, operator.members())
-                : Configurations.ofServer(operator.clusterId(), member, operator.members());
+                ? Configurations.withMembers(config, operator.listed())
+                : Configurations.ofServer(operator.clusterId(), member, operator.listed());
         Credential credential = Disk.exists(path.resolve(KEY))
                 ? null
                 : operator.authority()

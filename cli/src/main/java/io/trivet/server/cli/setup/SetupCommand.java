@@ -65,12 +65,12 @@ public final class SetupCommand extends ToolCommand {
         Set<String> names = furtherNames.with(operator.path());
         List<ServerDirectory> servers = new ArrayList<>();
         Map<Path, String> otherConfigurations = new LinkedHashMap<>();
-        for (Member member : operator.members()) {
+        for (Member member : operator.listed().members()) {
             Path config = directory.resolve(member.id()).resolve(Configurations.FILE);
             if (named.contains(member)) {
                 servers.add(ServerDirectory.plan(operator, member, names));
             } else if (Disk.exists(config)) {
-                otherConfigurations.put(config, Configurations.withMembers(config, operator.members()));
+                otherConfigurations.put(config, Configurations.withMembers(config, operator.listed()));
             }
         }
         boolean isFirstRun = !Disk.exists(operator.config());
@@ -99,7 +99,9 @@ public final class SetupCommand extends ToolCommand {
         print("");
         print((isFirstRun ? "This is a new cluster, with a new CA and root token. " : "") + "The members of "
                 + operator.clusterId() + " are "
-                + String.join(", ", operator.members().stream().map(Member::id).toList()) + ".");
+                + String.join(
+                        ", ",
+                        operator.listed().members().stream().map(Member::id).toList()) + ".");
         print("Copy each new directory to its server, and start the node there with one of:");
         print("  sudo sh ID/" + ServerDirectory.SCRIPT + " [PACKAGE.deb]");
         print("  trivet server --config ID/" + Configurations.FILE);

@@ -1,7 +1,7 @@
 package io.trivet.server.cli.sync;
 
+import io.trivet.server.config.MemberList;
 import io.trivet.server.config.NodeConfig.Member;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,22 +14,7 @@ import java.util.stream.Collectors;
  * @param promotes whether a listed voter that is an observer already gets a vote. The cluster does not record whether an operator has made
  *     it one, or an unfinished sync
  */
-record MembershipGoal(String clusterId, Listing wanted, Listing previous, Scope scope, boolean promotes) {
-
-    /** @param observers the IDs of those members that are observers */
-    record Listing(List<Member> members, Set<String> observers) {
-        static final Listing NOTHING = ofVoters(List.of());
-
-        static Listing ofVoters(List<Member> voters) {
-            return new Listing(voters, Set.of());
-        }
-
-        private Set<String> identities() {
-            return members.stream()
-                    .map(member -> member.id() + "=" + member.raft())
-                    .collect(Collectors.toSet());
-        }
-    }
+record MembershipGoal(String clusterId, MemberList wanted, MemberList previous, Scope scope, boolean promotes) {
 
     /** Which kinds of changes are allowed. */
     enum Scope {
@@ -65,8 +50,14 @@ record MembershipGoal(String clusterId, Listing wanted, Listing previous, Scope 
     boolean isUnchanged() {
         return wanted.observers().equals(previous.observers())
                 && (isPreparation()
-                        ? wanted.identities().equals(previous.identities())
+                        ? identities(wanted).equals(identities(previous))
                         : Set.copyOf(wanted.members()).equals(Set.copyOf(previous.members())));
+    }
+
+    private static Set<String> identities(MemberList list) {
+        return list.members().stream()
+                .map(member -> member.id() + "=" + member.raft())
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -75,7 +66,7 @@ record MembershipGoal(String clusterId, Listing wanted, Listing previous, Scope 
      * previous configuration has it or it is a surplus pod.
      */
     boolean drops(String id, String raft) {
-        return previous.identities().contains(id + "=" + raft) || isPod(id, raft);
+        return identities(previous).contains(id + "=" + raft) || isPod(id, raft);
     }
 
     /**
@@ -85,6 +76,6 @@ record MembershipGoal(String clusterId, Listing wanted, Listing previous, Scope 
     private boolean isPod(String id, String raft) {
         String first = id.replaceFirst("-[0-9]+$", "-0");
         return raft.startsWith(id + ".")
-                && wanted.identities().contains(first + "=" + first + raft.substring(id.length()));
+                && identities(wanted).contains(first + "=" + first + raft.substring(id.length()));
     }
 }

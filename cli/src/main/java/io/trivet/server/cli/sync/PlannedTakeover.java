@@ -4,7 +4,7 @@ import io.trivet.client.TrivetClient;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.PollTimeout;
-import io.trivet.server.cli.sync.MembershipGoal.Listing;
+import io.trivet.server.config.MemberList;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.text.Text;
@@ -80,7 +80,7 @@ public final class PlannedTakeover {
             voters.add(new NodeConfig.Member(id, Address.parse(member.raft()), Address.parse(member.http())));
         }
         return new MembershipGoal(
-                status.clusterId(), Listing.ofVoters(voters), Listing.NOTHING, MembershipGoal.Scope.VOTES, true);
+                status.clusterId(), MemberList.ofVoters(voters), MemberList.NOTHING, MembershipGoal.Scope.VOTES, true);
     }
 
     /** Uses only the operator's endpoints, as the members' own addresses may be unreachable. */

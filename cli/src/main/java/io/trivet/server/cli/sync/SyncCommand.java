@@ -4,11 +4,11 @@ import io.trivet.server.cli.cluster.ClusterException;
 import io.trivet.server.cli.options.ClusterCommand;
 import io.trivet.server.cli.options.FlagConverter;
 import io.trivet.server.cli.sync.MemberSync.Limit;
-import io.trivet.server.cli.sync.MembershipGoal.Listing;
 import io.trivet.server.cli.sync.MembershipGoal.Scope;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.Installation;
+import io.trivet.server.config.MemberList;
 import io.trivet.server.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,10 +82,10 @@ public final class SyncCommand extends ClusterCommand {
         String clusterId = ConfigLoader.clusterId(config);
         return new MembershipGoal(
                 clusterId,
-                new Listing(ConfigLoader.members(config), ConfigLoader.observers(config)),
+                MemberList.read(config),
                 previous == null
-                        ? Listing.NOTHING
-                        : new Listing(ConfigLoader.legibleMembers(previous), ConfigLoader.observers(previous)),
+                        ? MemberList.NOTHING
+                        : new MemberList(ConfigLoader.legibleMembers(previous), ConfigLoader.observers(previous)),
                 isPreparation ? Scope.PREPARATION : Scope.ALL,
                 promotes);
     }

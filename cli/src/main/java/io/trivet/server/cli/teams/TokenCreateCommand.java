@@ -58,8 +58,6 @@ final class TokenCreateCommand extends AdminCommand {
             throw misuse("NAME is empty");
         } else if (allow.isEmpty()) {
             throw misuse("say what the token allows, such as --read PREFIX or --write PREFIX");
-        } else if (allow.stream().anyMatch(permission -> "".equals(permission.key()))) {
-            throw misuse("KEY is empty");
         }
         List<String> namesakes = client.tokens().stream()
                 .filter(other -> other.name().equals(name))

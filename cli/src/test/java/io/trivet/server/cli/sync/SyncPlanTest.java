@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
-import io.trivet.server.cli.sync.MembershipGoal.Listing;
 import io.trivet.server.cli.sync.MembershipGoal.Scope;
+import io.trivet.server.config.MemberList;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Address;
 import java.net.URI;
@@ -89,9 +89,9 @@ class SyncPlanTest {
             String cluster, String id, String raft, String http, String reason) {
         MembershipGoal goal = new MembershipGoal(
                 cluster,
-                Listing.ofVoters(
+                MemberList.ofVoters(
                         List.of(pod(0), new NodeConfig.Member(id, new Address(raft, 1), new Address(http, 2)))),
-                Listing.NOTHING,
+                MemberList.NOTHING,
                 Scope.ALL,
                 true);
 
@@ -115,7 +115,11 @@ class SyncPlanTest {
         assertEquals(
                 isDropped,
                 new MembershipGoal(
-                                "c", Listing.ofVoters(List.of(pod(0))), Listing.ofVoters(List.of(old)), Scope.ALL, true)
+                                "c",
+                                MemberList.ofVoters(List.of(pod(0))),
+                                MemberList.ofVoters(List.of(old)),
+                                Scope.ALL,
+                                true)
                         .drops(id, raft));
     }
 
@@ -146,7 +150,8 @@ class SyncPlanTest {
         assertEquals(
                 steps,
                 steps(new SyncPlan(
-                        new MembershipGoal("c", Listing.ofVoters(List.of(pod(0), moved)), Listing.NOTHING, scope, true),
+                        new MembershipGoal(
+                                "c", MemberList.ofVoters(List.of(pod(0), moved)), MemberList.NOTHING, scope, true),
                         status)));
     }
 
@@ -171,12 +176,12 @@ class SyncPlanTest {
     }
 
     private static SyncPlan plan(String roles, String listed, Scope scope) {
-        return new SyncPlan(new MembershipGoal("c", listing(listed), Listing.NOTHING, scope, true), status(roles));
+        return new SyncPlan(new MembershipGoal("c", listing(listed), MemberList.NOTHING, scope, true), status(roles));
     }
 
     /** The digits of the voters, and after a plus those of the observers. */
-    private static Listing listing(String listed) {
-        return new Listing(
+    private static MemberList listing(String listed) {
+        return new MemberList(
                 pods(listed.replace("+", "")),
                 pods(listed.replaceFirst("\\d*\\+?", "")).stream()
                         .map(NodeConfig.Member::id)
