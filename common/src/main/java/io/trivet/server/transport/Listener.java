@@ -122,7 +122,7 @@ public final class Listener implements AutoCloseable {
         if (tls == null) {
             opened(accepted, handlers.get());
         } else {
-            tls.accept(accepted, HANDSHAKE, new Accepted(tls.isOptional()));
+            tls.accept(accepted, HANDSHAKE, bytes -> {}, new Accepted(tls.isOptional()));
         }
     }
 

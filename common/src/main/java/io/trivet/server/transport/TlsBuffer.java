@@ -9,7 +9,10 @@ final class TlsBuffer {
     static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
     /** The maximum size of a TLS record, including the free space that the JDK requires for one. */
-    private static final int RECORD = 17 << 10;
+    static final int RECORD = 17 << 10;
+
+    /** A record's header, which ends with two bytes for the length of what follows (RFC 8446, 5.1). */
+    private static final int HEADER = 5;
 
     private static final int RECORDS = 4;
 
@@ -25,9 +28,15 @@ final class TlsBuffer {
         return IN.get().clear().put(beginning).flip();
     }
 
-    /** Appends received bytes to what is left in a buffer. Returns their number, or -1 at the end of the stream. */
-    static int fill(ByteBuffer in, StreamSourceConduit from) throws IOException {
-        in.compact();
+    /**
+     * Appends received bytes to what is left in a buffer. Returns their number, or -1 at the end of the stream. What the reader
+     * cannot take stays in the socket, so that a connection keeps no more than a record.
+     *
+     * @param room how many bytes the reader can take. If that is less, this reads the first record and the next header
+     */
+    static int fill(ByteBuffer in, StreamSourceConduit from, int room) throws IOException {
+        int wanted = Math.max(in.remaining(), firstRecordBytes(in)) + HEADER;
+        in.compact().limit(Math.min(Math.max(room, wanted), in.capacity()));
         try {
             return from.read(in);
         } finally {
@@ -35,24 +44,19 @@ final class TlsBuffer {
         }
     }
 
-    /** This thread's send buffer, cleared. */
+    /** The length of the first record; 0 until its header has arrived. */
+    private static int firstRecordBytes(ByteBuffer in) {
+        return in.remaining() < HEADER
+                ? 0
+                : HEADER + Short.toUnsignedInt(in.getShort(in.position() + HEADER - Short.BYTES));
+    }
+
+    /** This thread's buffer for what the engine produces, cleared. */
     static ByteBuffer out() {
         return OUT.get().clear();
     }
 
     static boolean hasRoom(ByteBuffer out) {
         return out.remaining() >= RECORD;
-    }
-
-    /** Allocates a buffer that can hold the content of any record. */
-    static ByteBuffer forRecord() {
-        return ByteBuffer.allocate(RECORD);
-    }
-
-    /** Copies the remaining bytes of a thread's buffer, for the connection to keep. */
-    static ByteBuffer rest(ByteBuffer buffer) {
-        return buffer.hasRemaining()
-                ? ByteBuffer.allocate(buffer.remaining()).put(buffer).flip()
-                : EMPTY;
     }
 }

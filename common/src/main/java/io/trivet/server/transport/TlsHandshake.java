@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,9 @@ public final class TlsHandshake {
     private final ConduitStreamSinkChannel sink;
     private final TlsFiles files;
     private final SSLEngine engine;
-    private final Executor computations;
+    private final HandshakeQueue computations;
+    private final Runnable computation = this::compute;
+    private final LongConsumer memory;
     private final Outcome outcome;
 
     /** The handshake's timeout; null before the start and after completion. */
@@ -45,11 +47,17 @@ public final class TlsHandshake {
 
     private boolean isBegun;
 
+    /** Whether the connection is an incoming one, for which nothing has been computed yet. */
+    private boolean isNew;
+
+    /** Whether the engine's tasks are queued or running. The I/O thread must not use the engine meanwhile. */
+    private boolean isComputing;
+
     /** Received bytes that are an incomplete record, or that follow the handshake. */
-    private ByteBuffer received = TlsBuffer.EMPTY;
+    private final TlsRest received;
 
     /** Bytes that the socket did not accept. */
-    private ByteBuffer unsent = TlsBuffer.EMPTY;
+    private final TlsRest unsent;
 
     /** Receives the result of the handshake. Exactly one method is called, once, on the connection's I/O thread. */
     public interface Outcome {
@@ -60,24 +68,35 @@ public final class TlsHandshake {
         void plain(StreamConnection connection);
 
         /**
-         * The connection was closed; the reason is an {@link EOFException} if nothing had arrived, as from a port scan.
+         * The connection was closed; the reason is an {@link EOFException} if the peer has left before the handshake
+         * began, as a port scan does.
          */
         void failed(StreamConnection connection, IOException reason);
     }
 
     /**
      * @param files decide whether the peer is allowed
-     * @param computations runs the engine's delegated tasks, or rejects them when there are too many
+     * @param computations runs the engine's delegated tasks
+     * @param memory see {@link TlsConnections#accept}
      */
     TlsHandshake(
-            StreamConnection connection, TlsFiles files, SSLEngine engine, Executor computations, Outcome outcome) {
+            StreamConnection connection,
+            TlsFiles files,
+            SSLEngine engine,
+            HandshakeQueue computations,
+            LongConsumer memory,
+            Outcome outcome) {
         this.connection = connection;
         this.source = connection.getSourceChannel();
         this.sink = connection.getSinkChannel();
         this.files = files;
         this.engine = engine;
         this.computations = computations;
+        this.memory = memory;
         this.outcome = outcome;
+        this.isNew = !engine.getUseClientMode();
+        this.received = new TlsRest(memory);
+        this.unsent = new TlsRest(memory);
     }
 
     /**
@@ -126,7 +145,10 @@ public final class TlsHandshake {
 
     private void proceed() {
         if (timeout == null) {
-            return; // it timed out during a computation
+            return; // it failed during a computation
+        } else if (isComputing) {
+            failIfPeerHasLeft();
+            return;
         } else if (refusal != null) {
             awaitClose(refusal);
             return;
@@ -152,15 +174,15 @@ public final class TlsHandshake {
     private boolean begin() throws IOException {
         if (!engine.getUseClientMode()) {
             ByteBuffer in = TlsBuffer.in(TlsBuffer.EMPTY);
-            int count = TlsBuffer.fill(in, source.getConduit());
+            int count = TlsBuffer.fill(in, source.getConduit(), TlsBuffer.RECORD);
             if (count < 0) {
                 throw new EOFException("it has sent nothing");
             } else if (count == 0) {
                 source.resumeReads();
                 return false;
             }
-            received = TlsBuffer.rest(in);
-            if (received.get(0) != HANDSHAKE_RECORD) {
+            received.keep(in);
+            if (received.bytes().get(0) != HANDSHAKE_RECORD) {
                 handOverPlain();
                 return false;
             }
@@ -172,7 +194,8 @@ public final class TlsHandshake {
 
     private void handOverPlain() {
         PushBackStreamSourceConduit beginning = new PushBackStreamSourceConduit(source.getConduit());
-        beginning.pushBack(Buffers.pooledWrapper(received));
+        beginning.pushBack(Buffers.pooledWrapper(received.bytes()));
+        received.clear();
         source.setConduit(beginning);
         end();
         outcome.plain(connection);
@@ -180,12 +203,12 @@ public final class TlsHandshake {
 
     /** Returns whether there is another step to take at once. */
     private boolean step() throws IOException {
-        if (!send(unsent)) {
+        if (!send(unsent.bytes())) {
             return false;
         }
         return switch (engine.getHandshakeStatus()) {
             case NEED_TASK -> {
-                compute();
+                queueComputation();
                 yield false;
             }
             case NEED_WRAP -> send(wrap());
@@ -198,7 +221,7 @@ public final class TlsHandshake {
     }
 
     private boolean unwrap() throws IOException {
-        ByteBuffer in = TlsBuffer.in(received);
+        ByteBuffer in = TlsBuffer.in(received.bytes());
         try {
             return switch (engine.unwrap(in, TlsBuffer.EMPTY).getStatus()) {
                 case OK -> true;
@@ -207,13 +230,13 @@ public final class TlsHandshake {
                     throw new IOException("the other side has closed the connection during the TLS handshake");
             };
         } finally {
-            received = TlsBuffer.rest(in);
+            received.keep(in);
         }
     }
 
     /** Reads more bytes. Returns false if there are none yet; the handshake then resumes when some arrive. */
     private boolean receive(ByteBuffer in) throws IOException {
-        int count = TlsBuffer.fill(in, source.getConduit());
+        int count = TlsBuffer.fill(in, source.getConduit(), TlsBuffer.RECORD);
         if (count < 0) {
             throw new IOException("the other side has closed the connection during the TLS handshake");
         } else if (count == 0) {
@@ -237,29 +260,45 @@ public final class TlsHandshake {
     private boolean send(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             if (sink.write(bytes) == 0) {
-                unsent = TlsBuffer.rest(bytes);
+                unsent.keep(bytes);
                 sink.resumeWrites();
                 return false;
             }
         }
-        unsent = TlsBuffer.EMPTY;
+        unsent.clear();
         sink.suspendWrites();
         return true;
     }
 
-    private void compute() {
-        source.suspendReads();
-        sink.suspendWrites();
-        try {
-            computations.execute(() -> {
-                if (connection.isOpen()) { // it may have timed out in the queue
-                    runTasks(engine);
-                    onIoThread(this::proceed);
-                }
-            });
-        } catch (RejectedExecutionException e) {
-            fail(new IOException("too many TLS handshakes at a time", e));
+    /** A new connection may wait long, so it is read meanwhile: its peer has nothing to send, unless it leaves. */
+    private void queueComputation() {
+        isComputing = true;
+        if (isNew) {
+            source.resumeReads();
+        } else {
+            source.suspendReads();
         }
+        computations.add(computation, isNew);
+    }
+
+    private void failIfPeerHasLeft() {
+        ByteBuffer in = TlsBuffer.in(received.bytes());
+        try {
+            receive(in);
+            received.keep(in);
+        } catch (IOException e) {
+            fail(new EOFException("it has left before the TLS handshake began"));
+        }
+    }
+
+    /** Runs on a thread of {@link #computations}. */
+    private void compute() {
+        runTasks(engine);
+        onIoThread(() -> {
+            isComputing = false;
+            isNew = false;
+            proceed();
+        });
     }
 
     static void runTasks(SSLEngine engine) {
@@ -271,8 +310,8 @@ public final class TlsHandshake {
     /** Hands the connection over only if the peer is allowed, and before anything is read from it. */
     private void finish() {
         end();
-        TlsSink encrypting = new TlsSink(sink.getConduit(), engine);
-        source.setConduit(new TlsSource(source.getConduit(), engine, encrypting, received));
+        TlsSink encrypting = new TlsSink(sink.getConduit(), engine, unsent);
+        source.setConduit(new TlsSource(source.getConduit(), engine, encrypting, received, new TlsRest(memory)));
         sink.setConduit(encrypting);
         try {
             files.checkPeer(engine.getSession());
@@ -322,6 +361,7 @@ public final class TlsHandshake {
 
     private void fail(IOException reason) {
         end();
+        computations.remove(computation);
         IoUtils.safeClose(connection);
         outcome.failed(connection, reason);
     }

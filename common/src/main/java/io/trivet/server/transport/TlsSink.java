@@ -27,13 +27,14 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private final SSLEngine engine;
 
     /** Encrypted bytes that the socket did not accept. */
-    private ByteBuffer unsent = TlsBuffer.EMPTY;
+    private final TlsRest unsent;
 
     private volatile boolean isClosing;
 
-    TlsSink(StreamSinkConduit next, SSLEngine engine) {
+    TlsSink(StreamSinkConduit next, SSLEngine engine, TlsRest unsent) {
         super(next);
         this.engine = engine;
+        this.unsent = unsent;
     }
 
     @Override
@@ -63,11 +64,11 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
 
     private boolean sendRest() throws IOException {
         while (unsent.hasRemaining()) {
-            if (next.write(unsent) == 0) {
+            if (next.write(unsent.bytes()) == 0) {
                 return false;
             }
         }
-        unsent = TlsBuffer.EMPTY;
+        unsent.clear();
         return true;
     }
 
@@ -75,7 +76,7 @@ final class TlsSink extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private boolean send(ByteBuffer out) throws IOException {
         while (out.hasRemaining()) {
             if (next.write(out) == 0) {
-                unsent = TlsBuffer.rest(out);
+                unsent.keep(out);
                 return false;
             }
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
+import org.xnio.Buffers;
 import org.xnio.IoUtils;
 import org.xnio.channels.StreamSinkChannel;
 import org.xnio.conduits.AbstractStreamSourceConduit;
@@ -25,10 +26,10 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private final TlsSink sink;
 
     /** Encrypted bytes that were not read yet, or that are an incomplete record. */
-    private ByteBuffer received;
+    private final TlsRest received;
 
     /** Decrypted bytes that were not read yet. */
-    private ByteBuffer decrypted = TlsBuffer.EMPTY;
+    private final TlsRest decrypted;
 
     /** Whether the end of the stream was reached. */
     private boolean isAtEof;
@@ -42,11 +43,12 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
      * @param sink sends TLS's own responses
      * @param received the bytes that arrived after the handshake
      */
-    TlsSource(StreamSourceConduit next, SSLEngine engine, TlsSink sink, ByteBuffer received) {
+    TlsSource(StreamSourceConduit next, SSLEngine engine, TlsSink sink, TlsRest received, TlsRest decrypted) {
         super(next);
         this.engine = engine;
         this.sink = sink;
         this.received = received;
+        this.decrypted = decrypted;
         this.hasMore = received.hasRemaining();
     }
 
@@ -62,7 +64,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
 
     private synchronized int decrypt(ByteBuffer into) throws IOException {
         int before = into.position();
-        ByteBuffer in = TlsBuffer.in(received);
+        ByteBuffer in = TlsBuffer.in(received.bytes());
         try {
             boolean continues = !isAtEof;
             while (continues && into.hasRemaining()) {
@@ -70,7 +72,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
             }
             hasMore = isAtEof || (continues && (decrypted.hasRemaining() || in.hasRemaining()));
         } finally {
-            received = TlsBuffer.rest(in);
+            received.keep(in);
         }
         int count = into.position() - before;
         if (count > 0 || !isAtEof) {
@@ -81,12 +83,9 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     }
 
     private boolean moveDecrypted(ByteBuffer into) {
-        int end = decrypted.limit();
-        decrypted.limit(Math.min(end, decrypted.position() + into.remaining()));
-        into.put(decrypted);
-        decrypted.limit(end);
+        Buffers.copy(into, decrypted.bytes());
         if (!decrypted.hasRemaining()) {
-            decrypted = TlsBuffer.EMPTY;
+            decrypted.clear();
         }
         return true;
     }
@@ -95,9 +94,10 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private boolean decryptRecord(ByteBuffer in, ByteBuffer into, int before) throws IOException {
         SSLEngineResult result = engine.unwrap(in, into);
         if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW) {
-            ByteBuffer whole = TlsBuffer.forRecord();
+            ByteBuffer whole = TlsBuffer.out();
             result = engine.unwrap(in, whole);
-            decrypted = whole.flip();
+            Buffers.copy(into, whole.flip());
+            decrypted.keep(whole);
         }
         return switch (result.getStatus()) {
             case OK -> {
@@ -105,7 +105,7 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
                 yield true;
             }
             // A reader that gets something reads again, or waits for the next event.
-            case BUFFER_UNDERFLOW -> into.position() == before && receive(in);
+            case BUFFER_UNDERFLOW -> into.position() == before && receive(in, into.remaining());
             case BUFFER_OVERFLOW -> throw new IOException("a TLS record is longer than allowed");
             case CLOSED -> {
                 isAtEof = true;
@@ -114,8 +114,8 @@ final class TlsSource extends AbstractStreamSourceConduit<StreamSourceConduit> {
         };
     }
 
-    private boolean receive(ByteBuffer in) throws IOException {
-        int count = TlsBuffer.fill(in, next);
+    private boolean receive(ByteBuffer in, int room) throws IOException {
+        int count = TlsBuffer.fill(in, next, room);
         isAtEof = count < 0;
         return count > 0;
     }

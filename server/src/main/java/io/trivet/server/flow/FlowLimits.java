@@ -31,6 +31,9 @@ public final class FlowLimits {
 
     public static final int CONNECTION_BYTES = 4 << 10;
 
+    /** The further memory of a connection with TLS, without the records that it buffers: its keys and its session. */
+    public static final int TLS_BYTES = 8 << 10;
+
     /** The memory of a watch of one key, prefix or range, without its bytes. */
     private static final int WATCH_BYTES = 1_500;
 

@@ -46,6 +46,12 @@ public final class ClientConnection {
     final Transfers transfers;
     final HeadMemory head;
 
+    /** The memory of the connection while it is idle. */
+    final ConnectionMemory ownMemory;
+
+    /** The memory of the records that TLS buffers, which is part of {@link Transfers#heldBytes}. */
+    final ConnectionMemory recordMemory;
+
     private final Scheduler scheduler;
     private final StreamConnection channel;
     private final HttpOpenListener undertow;
@@ -89,6 +95,8 @@ public final class ClientConnection {
         this.socket = SocketSource.of(channel);
         this.streams = new Http2Streams(activity);
         this.transfers = new Transfers(scheduler, memory, timeouts, new Link());
+        this.ownMemory = new ConnectionMemory(memory.lasting());
+        this.recordMemory = new ConnectionMemory(transfers.lasting());
         int maxHeadBytes = undertow.getUndertowOptions()
                 .get(UndertowOptions.MAX_HEADER_SIZE, UndertowOptions.DEFAULT_MAX_HEADER_SIZE);
         this.head = new HeadMemory(transfers, maxHeadBytes, this::headStalled);

@@ -126,7 +126,7 @@ public final class ClientConnections {
 
     private void serve(StreamConnection connection) {
         ClientConnection client = new ClientConnection(scheduler, connection, undertow, memory, timeouts);
-        memory.lasting().take(FlowLimits.CONNECTION_BYTES);
+        client.ownMemory.add(FlowLimits.CONNECTION_BYTES + (tls == null ? 0 : FlowLimits.TLS_BYTES));
         open.add(client);
         if (isAborted) {
             IoUtils.safeClose(connection);
@@ -142,7 +142,7 @@ public final class ClientConnections {
             served.accept(connection);
         } else {
             TlsClient outcome = new TlsClient(client, tls.isOptional(), served);
-            tls.accept(connection, http.requestHeaderTimeout(), outcome, TlsClient.PROTOCOLS);
+            tls.accept(connection, http.requestHeaderTimeout(), client.recordMemory::add, outcome, TlsClient.PROTOCOLS);
         }
     }
 
@@ -273,9 +273,9 @@ public final class ClientConnections {
     private void removeClosed() {
         for (ClientConnection closed :
                 open.stream().filter(client -> !client.isOpen()).toList()) {
-            if (open.remove(closed)) { // another thread may have been first
-                memory.lasting().release(FlowLimits.CONNECTION_BYTES);
-            }
+            open.remove(closed);
+            closed.ownMemory.release();
+            closed.recordMemory.release();
         }
     }
 

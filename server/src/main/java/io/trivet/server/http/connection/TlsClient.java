@@ -1,5 +1,6 @@
 package io.trivet.server.http.connection;
 
+import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.tls.CommonName;
 import io.trivet.server.transport.TlsHandshake;
 import java.io.IOException;
@@ -38,6 +39,7 @@ record TlsClient(ClientConnection client, boolean isOptional, Consumer<StreamCon
     @Override
     public void plain(StreamConnection connection) {
         if (isOptional) {
+            client.ownMemory.add(-FlowLimits.TLS_BYTES);
             served.accept(connection);
             return;
         }
