@@ -14,7 +14,7 @@ public interface ClusterContact {
 
     /**
      * Finds out which members this node reaches, for use when its reads are not confirmed. Blocks until the leader
-     * responds or times out, or for up to a second for each other voter.
+     * responds or times out, and for up to a second for each other voter.
      */
     ContactState contact();
 }

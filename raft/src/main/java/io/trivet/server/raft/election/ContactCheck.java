@@ -11,6 +11,7 @@ import io.trivet.server.raft.status.RaftContext;
 import io.trivet.statemachine.command.Member;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Finds out this node's {@link ContactState}. Thread-safe. */
@@ -38,30 +39,33 @@ final class ContactCheck {
         this.applyTimeout = applyTimeout;
     }
 
-    /** Blocks until the leader responds or times out, or for up to a second for each other voter. */
+    /** Blocks until the leader responds or times out, and for up to a second for each other voter. */
     ContactState check() {
         Address leader = voter.leader();
-        if (leader == null) {
-            return mayHaveQuorum() ? ContactState.PARTITIONED : ContactState.NO_QUORUM;
-        } else if (leader.equals(voter.self())) {
+        if (voter.self().equals(leader)) {
             return ContactState.LEADER;
         }
-        MemberStatus status = context.transport()
-                .ask(leader, Question.STATUS, deadlines.get())
-                .exceptionally(failure -> MemberStatus.UNREACHABLE)
-                .join();
+        MemberStatus status = leader == null
+                ? MemberStatus.UNREACHABLE
+                : context.transport()
+                        .ask(leader, Question.STATUS, deadlines.get())
+                        .exceptionally(failure -> MemberStatus.UNREACHABLE)
+                        .join();
         boolean isApplying = context.scheduler().nanoTime() - progress.advancedAt() <= applyTimeout.toNanos();
-        return follows(status, context.raftState().appliedIndex(), isApplying)
-                ? ContactState.LEADER
-                : ContactState.PARTITIONED;
+        return decide(status, context.raftState().appliedIndex(), isApplying, this::mayHaveQuorum);
     }
 
     /**
-     * Whether this node follows the leader's log. Receiving heartbeats is not enough: this node's own messages may be
+     * This node must follow the leader's log. Receiving heartbeats is not enough: this node's own messages may be
      * lost, or it may apply nothing, because its disk hangs or it waits for a snapshot.
+     *
+     * @param leader the status of the member that this node takes for the leader. After a pause, that may have exited long ago
      */
-    static boolean follows(MemberStatus leader, long applied, boolean isApplying) {
-        return leader.role() == Role.LEADER && (isApplying || applied >= leader.appliedIndex());
+    static ContactState decide(MemberStatus leader, long applied, boolean isApplying, BooleanSupplier mayHaveQuorum) {
+        if (leader.role() != Role.LEADER) {
+            return mayHaveQuorum.getAsBoolean() ? ContactState.PARTITIONED : ContactState.NO_QUORUM;
+        }
+        return isApplying || applied >= leader.appliedIndex() ? ContactState.LEADER : ContactState.PARTITIONED;
     }
 
     private boolean mayHaveQuorum() {

@@ -1,7 +1,6 @@
 package io.trivet.server.raft.election;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.trivet.server.raft.peer.MemberStatus;
 import io.trivet.server.raft.peer.Role;
@@ -13,9 +12,14 @@ class ContactCheckTest {
 
     @Test
     void aNodeFollowsALeaderThatAnswers_ifItHasItsEntriesOrGetsOn() {
-        assertTrue(ContactCheck.follows(LEADER, 100, false));
-        assertTrue(ContactCheck.follows(LEADER, 11, true));
-        assertFalse(ContactCheck.follows(LEADER, 10, false));
-        assertFalse(ContactCheck.follows(MemberStatus.UNREACHABLE, 11, true));
+        assertEquals(ContactState.LEADER, ContactCheck.decide(LEADER, 100, false, () -> false));
+        assertEquals(ContactState.LEADER, ContactCheck.decide(LEADER, 11, true, () -> false));
+        assertEquals(ContactState.PARTITIONED, ContactCheck.decide(LEADER, 10, false, () -> false));
+    }
+
+    @Test
+    void when_theLeaderDoesNotRespond_then_theNodeIsPartitionedOnlyIfAQuorumMayRun() {
+        assertEquals(ContactState.PARTITIONED, ContactCheck.decide(MemberStatus.UNREACHABLE, 11, true, () -> true));
+        assertEquals(ContactState.NO_QUORUM, ContactCheck.decide(MemberStatus.UNREACHABLE, 11, true, () -> false));
     }
 }
