@@ -16,7 +16,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 
 /** With {@code -Dtrivet.tls=true} nodes speak TLS with clients, which trust them. */
-final class TestTls {
+public final class TestTls {
     private static final boolean IS_ON = Boolean.getBoolean("trivet.tls");
     private static final Duration VALID = Duration.ofDays(1);
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.create("tests", VALID);
@@ -32,7 +32,7 @@ final class TestTls {
     private TestTls() {}
 
     /** What a client has that accepts the certificates of an authority. */
-    static SSLContext trusting(CertificateAuthority authority) {
+    public static SSLContext trusting(CertificateAuthority authority) {
         try {
             Path certificate = Files.createTempFile("trivet", ".crt");
             Path key = Files.createTempFile("trivet", ".key");
@@ -64,7 +64,7 @@ final class TestTls {
     }
 
     /** Writes a certificate for this machine; returns the settings for a listener with it. */
-    static List<String> write(CertificateAuthority authority, Path folder, String listener) throws Exception {
+    public static List<String> write(CertificateAuthority authority, Path folder, String listener) throws Exception {
         Path certificate = folder.resolve(listener + ".crt");
         Path key = folder.resolve(listener + ".key");
         authority.issue("node", List.of("localhost", "127.0.0.1"), VALID).write(certificate, key);

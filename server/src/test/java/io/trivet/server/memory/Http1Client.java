@@ -1,26 +1,20 @@
 package io.trivet.server.memory;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A client of HTTP/1.1 and WebSocket, with a small receive buffer. */
+/** A client of HTTP/1.1 and WebSocket. */
 final class Http1Client implements Client {
     private static final int WRITE_BYTES = 16 << 10;
 
-    private final Socket socket = new Socket();
+    private final Wire wire;
     private final AtomicLong writes = new AtomicLong();
     private String status;
 
-    Http1Client(URI node) throws IOException {
-        socket.setReceiveBufferSize(4 << 10);
-        socket.setTcpNoDelay(true);
-        socket.setSoTimeout(60_000);
-        socket.connect(new InetSocketAddress(node.getHost(), node.getPort()));
+    Http1Client(Wire wire) {
+        this.wire = wire;
     }
 
     @Override
@@ -61,7 +55,7 @@ final class Http1Client implements Client {
     private void write(String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
         for (int at = 0; at < bytes.length; at += WRITE_BYTES) {
-            socket.getOutputStream().write(bytes, at, Math.min(WRITE_BYTES, bytes.length - at));
+            wire.socket().getOutputStream().write(bytes, at, Math.min(WRITE_BYTES, bytes.length - at));
             writes.incrementAndGet();
         }
     }
@@ -69,7 +63,7 @@ final class Http1Client implements Client {
     @Override
     public boolean isServed() throws IOException {
         if (status == null) {
-            status = new String(socket.getInputStream().readNBytes(12), StandardCharsets.ISO_8859_1);
+            status = new String(wire.socket().getInputStream().readNBytes(12), StandardCharsets.ISO_8859_1);
         }
         return status.matches("HTTP/1.1 (101|2..)");
     }
@@ -81,6 +75,6 @@ final class Http1Client implements Client {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        wire.close();
     }
 }

@@ -5,7 +5,6 @@ import static io.trivet.testing.RawHttp2.header;
 import io.trivet.testing.RawHttp2;
 import io.trivet.testing.RawHttp2.Frame;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,6 +14,7 @@ final class Http2Client implements Client {
     private static final int INITIAL_WINDOW_SIZE = 4;
     private static final int FRAME_BYTES = 16 << 10;
 
+    private final Wire wire;
     private final RawHttp2 http;
     private final AtomicLong writes = new AtomicLong();
     private int stream = -1;
@@ -28,8 +28,9 @@ final class Http2Client implements Client {
     private boolean isReset;
     private Frame firstResponse;
 
-    Http2Client(URI node) throws IOException {
-        http = RawHttp2.connect(node, "");
+    Http2Client(Wire wire) throws IOException {
+        this.wire = wire;
+        http = new RawHttp2(wire.socket());
         http.send(
                 RawHttp2.SETTINGS,
                 0,
@@ -140,6 +141,6 @@ final class Http2Client implements Client {
 
     @Override
     public void close() throws IOException {
-        http.close();
+        wire.close();
     }
 }

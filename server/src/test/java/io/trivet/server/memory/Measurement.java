@@ -56,10 +56,18 @@ final class Measurement {
     }
 
     /** A load, and how it is sent. */
-    record Case(Load load, Protocol protocol, Scale scale) {
+    record Case(Load load, Protocol protocol, Scale scale, boolean isEncrypted) {
+        Case(Load load, Protocol protocol, Scale scale) {
+            this(load, protocol, scale, false);
+        }
+
+        Case encrypted() {
+            return new Case(load, protocol, scale, true);
+        }
+
         @Override
         public String toString() {
-            return load + ", " + protocol;
+            return load + ", " + protocol + (isEncrypted ? ", TLS" : "");
         }
     }
 
@@ -83,26 +91,28 @@ final class Measurement {
      */
     List<String> faults(Case one) throws IOException {
         Load load = one.load();
-        if (load.outcome() != Outcome.WAITS && isServed(load, one.protocol()) != (load.outcome() == Outcome.SERVED)) {
+        if (load.outcome() != Outcome.WAITS && isServed(one) != (load.outcome() == Outcome.SERVED)) {
             return List.of("a single request is not " + load.outcome());
         }
         if (one.scale().requests() == 1) {
             return List.of();
         }
         Scale scale = one.scale();
-        Case calm = new Case(load, one.protocol(), new Scale(scale.requests(), scale.bytes(), scale.heldFrom(), LOOK));
+        Scale slower = new Scale(scale.requests(), scale.bytes(), scale.heldFrom(), LOOK);
+        Case calm = new Case(load, one.protocol(), slower, one.isEncrypted());
         return run(one, Duration.ZERO).isEmpty() ? List.of() : run(calm, LINGER);
     }
 
-    private boolean isServed(Load load, Protocol protocol) throws IOException {
-        try (Client client = connect(protocol)) {
-            client.send(load.request(nextNumber++), () -> {});
+    private boolean isServed(Case one) throws IOException {
+        try (Client client = connect(one)) {
+            client.send(one.load().request(nextNumber++), () -> {});
             return client.isServed();
         }
     }
 
-    private Client connect(Protocol protocol) throws IOException {
-        return protocol == Protocol.HTTP_1 ? new Http1Client(node.endpoint) : new Http2Client(node.endpoint);
+    private Client connect(Case one) throws IOException {
+        Wire wire = node.connect(one.isEncrypted());
+        return one.protocol() == Protocol.HTTP_1 ? new Http1Client(wire) : new Http2Client(wire);
     }
 
     private List<String> run(Case one, Duration linger) throws IOException {
@@ -119,7 +129,7 @@ final class Measurement {
         node.pause();
         try (Crowd crowd = new Crowd()) {
             for (List<Request> some : Lists.partition(requests, protocol.requestsPerConnection)) {
-                crowd.add(connect(protocol), some);
+                crowd.add(connect(one), some);
             }
             if (length >= scale.heldFrom()) {
                 held.put("arriving", sample(crowd, scale));
@@ -131,7 +141,7 @@ final class Measurement {
             held.put("unread", sample(crowd, scale));
         }
         Sample before = idle;
-        long tolerance = NOISE_BYTES + load.shared() + 2L * length; // the last log entry stays for a while
+        long tolerance = NOISE_BYTES + load.shared() + 2L * length;
         idle = awaitRelease();
         for (long i = 0; i <= linger.dividedBy(LOOK) && idle.minus(before).exceeds(tolerance); i++) {
             Poll.pause(LOOK);

@@ -10,7 +10,6 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.server.memory.Measurement.Case;
 import io.trivet.server.memory.Measurement.Protocol;
 import io.trivet.server.memory.Measurement.Scale;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +34,7 @@ class MemoryTest {
 
     private static final Duration BRIEFLY = Duration.ofMillis(15);
     private static final Scale SINGLE = new Scale(1, 0, 0, BRIEFLY);
+    private static final Scale USUAL = new Scale(32, 6 << 20, 4 << 10, BRIEFLY);
 
     @TempDir
     Path directory;
@@ -42,7 +42,7 @@ class MemoryTest {
     @Test
     void when_routesAreCompared_then_eachHasALoad() throws Exception {
         try (EmbeddedCluster cluster = Meter.cluster(directory)) {
-            Set<String> served = new NodeInsides(Meter.start(cluster)).routes();
+            Set<String> served = new NodeInsides(Meter.start(cluster, List.of())).routes();
             Set<String> known = Loads.all(new Contents.Accounts("", "")).stream()
                     .map(Load::route)
                     .collect(toCollection(TreeSet::new));
@@ -52,23 +52,34 @@ class MemoryTest {
         }
     }
 
-    /** Runs the large loads over their first protocol, and the small ones together. */
+    /** Runs the large loads over their first protocol, and the small ones together. Those also run with TLS. */
     @Tag("gate:limits")
     @TestFactory
-    Stream<DynamicTest> when_largeRequestsAreHeld_then_theirMemoryIsReserved() throws IOException {
-        Scale scale = new Scale(32, 6 << 20, 4 << 10, BRIEFLY);
+    Stream<DynamicTest> when_largeRequestsAreHeld_then_theirMemoryIsReserved() throws Exception {
         return measure(loads -> Stream.concat(
                 loads.stream()
                         .filter(load ->
                                 !ONLY_FOR_RELEASES.matcher(load.toString()).find())
-                        .map(load -> new Case(load, Protocol.of(load).getFirst(), load.isLarge() ? scale : SINGLE)),
-                Stream.of(together(loads, Protocol.HTTP_2))));
+                        .map(load -> new Case(load, Protocol.of(load).getFirst(), load.isLarge() ? USUAL : SINGLE)),
+                Stream.of(together(loads, Protocol.HTTP_1).encrypted(), together(loads, Protocol.HTTP_2))));
+    }
+
+    /** Runs the large loads over their last protocol: HTTP/1 leaves most in TLS, as it waits by not reading. */
+    @Tag("release:limits")
+    @TestFactory
+    Stream<DynamicTest> when_requestsAreEncrypted_then_theirMemoryIsReserved() throws Exception {
+        return measure(loads -> Stream.concat(
+                        loads.stream()
+                                .filter(Load::isLarge)
+                                .map(load -> new Case(load, Protocol.of(load).getLast(), USUAL)),
+                        Stream.of(together(loads, Protocol.HTTP_2)))
+                .map(Case::encrypted));
     }
 
     /** Runs all loads over each protocol, and waits until the node has dropped what it keeps only for a moment. */
     @Tag("release:limits")
     @TestFactory
-    Stream<DynamicTest> when_requestsAreHeldLonger_then_theirMemoryIsReserved() throws IOException {
+    Stream<DynamicTest> when_requestsAreHeldLonger_then_theirMemoryIsReserved() throws Exception {
         Scale scale = new Scale(48, 12 << 20, 4 << 10, FlowLimits.KEEP_PART.plus(BRIEFLY));
         return measure(loads -> Stream.concat(
                 loads.stream()
@@ -86,7 +97,7 @@ class MemoryTest {
         return new Case(Load.mixed("small requests", small), protocol, new Scale(400, 6 << 20, 0, BRIEFLY));
     }
 
-    private Stream<DynamicTest> measure(Function<List<Load>, Stream<Case>> cases) throws IOException {
+    private Stream<DynamicTest> measure(Function<List<Load>, Stream<Case>> cases) throws Exception {
         MeasuredNode node = new MeasuredNode(directory);
         try {
             List<Load> loads = Loads.all(Contents.fill(node.endpoint));

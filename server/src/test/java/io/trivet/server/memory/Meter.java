@@ -2,8 +2,14 @@ package io.trivet.server.memory;
 
 import io.trivet.server.Host;
 import io.trivet.server.Node;
+import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.SystemScheduler;
 import io.trivet.server.embed.EmbeddedCluster;
 import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.raft.ReplicatedLog;
+import io.trivet.statemachine.command.Command;
+import io.trivet.statemachine.command.Condition;
+import io.trivet.statemachine.command.Write;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import java.io.BufferedReader;
@@ -15,6 +21,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,16 +39,19 @@ final class Meter {
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     private final NodeInsides node;
+    private final ReplicatedLog log;
     private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
 
     private Meter(NodeInsides node) {
         this.node = node;
+        this.log = node.log();
     }
 
     /** Starts a node whose limits are the defaults. Its value cache is small, as that is no request's memory. */
-    static Node start(EmbeddedCluster cluster) throws InterruptedException {
-        List<String> settings =
-                List.of("auth.root_token=" + ROOT_TOKEN, "storage.row_cache=1MiB", "storage.value_cache=1MiB");
+    static Node start(EmbeddedCluster cluster, List<String> more) throws InterruptedException {
+        List<String> settings = new ArrayList<>(
+                List.of("auth.root_token=" + ROOT_TOKEN, "storage.row_cache=1MiB", "storage.value_cache=1MiB"));
+        settings.addAll(more);
         return cluster.start(cluster.configure("solo", List.of("solo"), settings))
                 .awaitStart();
     }
@@ -50,13 +60,14 @@ final class Meter {
         return new EmbeddedCluster("test", id -> directory.resolve("data"), FreePorts::one, Host.DEFAULT);
     }
 
+    /** @param arguments a directory, and further settings */
     public static void main(String[] arguments) throws Exception {
         EmbeddedCluster cluster = cluster(Path.of(arguments[0]));
-        Node node = start(cluster);
+        Node node = start(cluster, List.of(arguments).subList(1, arguments.length));
         cluster.awaitSettled();
         Meter meter = new Meter(new NodeInsides(node));
         meter.node.delayLog(() -> meter.resumed);
-        System.out.println(RESPONSE + node.endpoint());
+        System.out.println(RESPONSE + node.endpoint().getAuthority());
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             System.out.println(RESPONSE + meter.respond(line.split(" ", -1)));
@@ -72,13 +83,26 @@ final class Meter {
             }
             case "resume" -> resumed.complete(null);
             case "settle" -> settle(Duration.parse(words[1])).format();
-            case "sample" -> sample().format();
+            case "sample" -> {
+                replaceLastEntry();
+                yield sample().format();
+            }
             case "reserved" -> {
                 node.removeClosedConnections();
                 yield reserved();
             }
             default -> throw new IllegalArgumentException(words[0]);
         };
+    }
+
+    /**
+     * Waits for a short write, and so for those before it. A node keeps its last log entry in memory, and the busier its
+     * machine is, the more writes share that entry.
+     */
+    private void replaceLastEntry() {
+        Write nothing = new Write(new Command.Delete(new byte[] {'-'}, Condition.ALWAYS));
+        log.propose(nothing, Deadline.after(Duration.ofMinutes(1), SystemScheduler.INSTANCE), Runnable::run)
+                .join();
     }
 
     /** Waits until the node has been idle for some time. Returns the sample of its work with the most unreserved heap. */

@@ -19,17 +19,22 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The private parts of a running node that {@link MemoryTest} needs. */
+/** The private parts of a running node that tests need. */
 record NodeInsides(Node node) {
 
     NodeMemory memory() {
         return field(node, "latest.http.memory");
     }
 
+    /** The log of the services, without the delay if {@link #delayLog} is called later. */
+    ReplicatedLog log() {
+        return field(node, "latest.http.authenticator.tokens.access.log");
+    }
+
     /** Delays each write and each read barrier of the services until the gate is open, as a slow cluster would. */
     void delayLog(Supplier<CompletableFuture<Void>> gate) throws ReflectiveOperationException {
         Object access = field(node, "latest.http.authenticator.tokens.access");
-        ReplicatedLog log = field(access, "log");
+        ReplicatedLog log = log();
         InvocationHandler delaying = (proxy, method, arguments) -> method.getReturnType() == CompletableFuture.class
                 ? gate.get().thenCompose(open -> (CompletableFuture<?>) invokeMethod(method, log, arguments))
                 : invokeMethod(method, log, arguments);
