@@ -10,6 +10,7 @@ import io.trivet.etcd.TxnRequest;
 import io.trivet.etcd.TxnResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +25,11 @@ class EtcdTransactionSizeTest {
     private static final String TOO_MANY = "3 etcdserver: too many operations in txn request";
     private static final Compare ABSENT =
             Compare.newBuilder().setKey(ByteString.copyFromUtf8("absent")).build();
+
+    /** The largest transactions take seconds of CPU time, so they get the longest timeout, and their client outlasts that. */
+    private static final String[] HIGHEST = {"limits.max_operations=100000", "limits.default_timeout=60s"};
+
+    private static final Duration CLIENT_TIMEOUT = Duration.ofMinutes(3);
 
     private static List<RequestOp> puts(String prefix, int count) {
         return IntStream.range(0, count)
@@ -76,8 +82,8 @@ class EtcdTransactionSizeTest {
     @Test
     @Tag("release:limits")
     void when_theLimitIsAtItsHighest_then_bothApisTakeSuchATransaction(@TempDir Path folder) throws Exception {
-        try (TestNode node = TestNode.settled(folder, "limits.max_operations=100000");
-                RawGrpc client = new RawGrpc(node.port())) {
+        try (TestNode node = TestNode.settled(folder, HIGHEST);
+                RawGrpc client = new RawGrpc(node.port(), CLIENT_TIMEOUT)) {
             assertEquals(100_000, results(client, flat("", 100_000)));
 
             TxnRequest.Builder mixed = TxnRequest.newBuilder().addAllSuccess(puts("new/", 50_000));
@@ -110,8 +116,8 @@ class EtcdTransactionSizeTest {
                 .map(key -> key.replace("0", "aA").replace("1", "BB"))
                 .map(key -> "{\"op\":\"put\",\"key\":\"" + key + "\",\"value\":\"\"}")
                 .toList();
-        try (TestNode node = TestNode.settled(folder, "limits.max_operations=100000");
-                RawGrpc client = new RawGrpc(node.port())) {
+        try (TestNode node = TestNode.settled(folder, HIGHEST);
+                RawGrpc client = new RawGrpc(node.port(), CLIENT_TIMEOUT)) {
             assertEquals(100_000, results(client, puts.build()));
             assertEquals(200, node.status("POST", "/v1/txn", "{\"then\":" + json + "}"));
         }

@@ -12,8 +12,10 @@ import io.trivet.testing.RawHttp2.Frame;
 import io.undertow.protocols.http2.HpackDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +76,13 @@ final class RawGrpc implements AutoCloseable {
 
     RawGrpc(int port) throws IOException {
         http2 = new RawHttp2(TestTls.connect(port));
+    }
+
+    /** @param timeout how long to wait for each frame */
+    RawGrpc(int port, Duration timeout) throws IOException {
+        Socket socket = TestTls.connect(port);
+        http2 = new RawHttp2(socket);
+        socket.setSoTimeout((int) timeout.toMillis());
     }
 
     /** Begins a call; returns its stream. */

@@ -17,6 +17,9 @@ import io.trivet.torture.cluster.Tool;
 import io.trivet.torture.it.Clusters;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +104,18 @@ class KubernetesIT {
 
     private static void revive(LocalCluster cluster) {
         cluster.startAll();
-        cluster.nodes().forEach(node -> node.await("is ready", Clusters.PATIENCE, client(node)::ready));
+        HttpClient http = KvClient.httpClient(Runnable::run);
+        cluster.nodes().forEach(node -> node.await("is ready", Clusters.PATIENCE, () -> isReady(http, node)));
+    }
+
+    /** Waits longer than a probe, as a new JVM on a busy machine is slow with RSA, and each retry repeats the handshake. */
+    private static boolean isReady(HttpClient http, NodeProcess node) {
+        HttpRequest request = HttpRequest.newBuilder(https(node).resolve("/readyz"))
+                .timeout(Clusters.PATIENCE)
+                .build();
+        return http.sendAsync(request, BodyHandlers.discarding())
+                .handle((response, failure) -> response != null && response.statusCode() == 200)
+                .join();
     }
 
     /** The cluster's own clients do not know of these certificates. */
