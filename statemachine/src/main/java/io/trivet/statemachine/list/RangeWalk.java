@@ -7,9 +7,11 @@ import io.trivet.statemachine.storage.Database.View;
 import io.trivet.statemachine.storage.Family;
 import io.trivet.statemachine.storage.Keys;
 import io.trivet.statemachine.storage.PastRecordFinder;
+import io.trivet.statemachine.storage.RowSource.Row;
 import io.trivet.statemachine.storage.StoreState;
 import io.trivet.statemachine.storage.Version;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,13 +85,13 @@ final class RangeWalk implements AutoCloseable {
             findLatest();
         }
         boolean isNoted = nextNoted != null && Arrays.equals(first, nextNoted);
+        Row note = isNoted ? passNotes(Objects.requireNonNull(noted)) : null;
         if (isNoted) {
-            skipNoted(first);
             findNoted();
         }
         byte[] current = row;
         if (noted != null && !(countsOnly && wasCreated(row))) {
-            row = isNoted ? history.rowAt(key, row, revision) : history.walkBack(row, revision);
+            row = history.rowAt(row, revision, () -> note);
         }
         hasChangedSince = isNoted || !Arrays.equals(row, current);
         steps++;
@@ -129,6 +131,24 @@ final class RangeWalk implements AutoCloseable {
             }
             steps++;
         }
+    }
+
+    /**
+     * Moves from the current key's newest note to the next key, and returns its first note after the revision; null if
+     * there is none. Most keys have one note, which needs no seek.
+     */
+    private @Nullable Row passNotes(Cursor notes) {
+        Row first = Keys.historyRevision(notes.key()) > revision ? new Row(notes.key(), notes.value()) : null;
+        notes.next();
+        boolean hasOlder = notes.hasRow() && Arrays.equals(Keys.historyKey(notes.key()), key);
+        if (hasOlder && Keys.historyRevision(notes.key()) > revision) {
+            notes.seekBefore(Keys.history(key, revision));
+            first = new Row(notes.key(), notes.value());
+        }
+        if (hasOlder || reverse) {
+            skipNoted(key);
+        }
+        return first;
     }
 
     private void skipNoted(byte[] found) {

@@ -3,6 +3,7 @@ package io.trivet.statemachine.storage;
 import io.trivet.statemachine.command.StoreException;
 import io.trivet.statemachine.storage.RowSource.Row;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +30,23 @@ public final class PastRecordFinder {
      * @param current the key's current row, null when it has none
      */
     public byte @Nullable [] rowAt(byte[] key, byte @Nullable [] current, long revision) {
-        byte[] row = current;
-        if (row == null || isAfter(row, revision)) {
-            Row noted = rows.lastRow(Family.HISTORY, Keys.newestHistory(key), Keys.history(key, revision + 1));
-            row = noted == null ? row : supersededBy(Keys.historyRevision(noted.key()), Change.ordinal(noted.value()));
-        }
-        return walkBack(row, revision);
+        return rowAt(
+                current,
+                revision,
+                () -> rows.lastRow(Family.HISTORY, Keys.newestHistory(key), Keys.history(key, revision + 1)));
     }
 
     /**
-     * Finds a row like {@link #rowAt}, for a key that has no noted change after the revision. That saves the search for
-     * one.
+     * Finds a row like {@link #rowAt(byte[], byte[], long)}, for a caller that has a cheaper way to the key's notes.
+     *
+     * @param firstNote finds the row of the key's first noted change after the revision; null if there is none
      */
-    public byte @Nullable [] walkBack(byte @Nullable [] current, long revision) {
+    public byte @Nullable [] rowAt(byte @Nullable [] current, long revision, Supplier<@Nullable Row> firstNote) {
         byte[] row = current;
+        if (row == null || isAfter(row, revision)) {
+            Row noted = firstNote.get();
+            row = noted == null ? row : supersededBy(Keys.historyRevision(noted.key()), Change.ordinal(noted.value()));
+        }
         while (row != null && isAfter(row, revision)) {
             Version version = Version.of(row);
             row = supersededBy(version.modRevision(), version.ordinal());
