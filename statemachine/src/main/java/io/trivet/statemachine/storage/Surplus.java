@@ -49,7 +49,13 @@ public final class Surplus {
      */
     public boolean mayShrinkTo(long bytes, long keptBytes) {
         long missing = fileBytes - garbageBytes - replacingBytes + INACCURACY_BYTES - bytes;
-        return missing <= 0 || new History(missing + keptBytes).exceeds(missing + keptBytes);
+        return missing <= 0 || (bytes > 0 && new History(missing + keptBytes).exceeds(missing + keptBytes));
+    }
+
+    /** Like {@link #mayShrinkTo}, but counts only on the garbage, and on the history that it has looked at. */
+    public boolean willShrinkTo(long bytes, long keptBytes) {
+        long missing = fileBytes - garbageBytes - bytes;
+        return missing <= 0 || new History(missing + keptBytes).bytesBefore(keptBytes) >= missing;
     }
 
     /**
@@ -64,7 +70,7 @@ public final class Surplus {
             return 0;
         }
         History history = new History(missing + keptBytes);
-        long freed = Math.min(missing, history.bytesUpTo(history.last) - (history.isWhole() ? keptBytes : 0));
+        long freed = Math.min(missing, history.bytesBefore(keptBytes));
         return freed <= 0 ? 0 : history.firstWith(freed);
     }
 
@@ -99,6 +105,11 @@ public final class Surplus {
 
         boolean exceeds(long bytes) {
             return !isWhole() || bytesUpTo(last) > bytes;
+        }
+
+        /** The size of this part, without what it has of the newest {@code keptBytes} of the history. */
+        long bytesBefore(long keptBytes) {
+            return bytesUpTo(last) - (isWhole() ? keptBytes : 0);
         }
 
         long bytesUpTo(long revision) {

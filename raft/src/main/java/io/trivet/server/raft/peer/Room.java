@@ -12,7 +12,7 @@ import java.io.IOException;
  * @param compactionGoal the revision up to which history has to give way: 0 for none, or {@link #ALL_HISTORY}
  */
 public record Room(long largeBytes, long smallBytes, long compactionGoal) {
-    /** The goal of a member that is full even without its history. Whatever is deleted has to be compacted at once. */
+    /** The goal of a member that is full, and cannot afford any history. Whatever is deleted has to be compacted at once. */
     public static final long ALL_HISTORY = Long.MAX_VALUE;
 
     /** The room of a member that does not report any. It limits nothing, and sums with it do not overflow. */

@@ -102,7 +102,7 @@ public final class ClusterSpace {
         return isReclaiming || !shortage().isEmpty();
     }
 
-    /** Whether a member is full even without its history, and a compaction would free some space. */
+    /** Whether a full member cannot afford any history, and a compaction would free some space. */
     public boolean needsAllHistory() {
         return demand.revision() == Room.ALL_HISTORY && own.compactionFreesSpace();
     }

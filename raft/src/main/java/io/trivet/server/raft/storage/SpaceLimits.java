@@ -44,12 +44,29 @@ record SpaceLimits(long maxStore, long minFree) {
 
     /** The size of the largest store that is within the limits, if it and its reserve may take {@code space}. */
     long largestStore(long space) {
-        return Math.min(maxStore, largestBeside(1, space));
+        return Math.min(maxStore, largestBeside(1, 1, space));
     }
 
     /** Like {@link #largestStore}, for the size above which history gives way. */
     long largestWithHistory(long space) {
-        return Math.min((long) (maxStore * (1 - STORE_HEADROOM)), largestBeside(DISK_HEADROOM, space));
+        return Math.min((long) (maxStore * (1 - STORE_HEADROOM)), largestBeside(1, DISK_HEADROOM, space));
+    }
+
+    /**
+     * Returns these limits for a store that leaves room for a second one of its size: the leader's snapshot, a repair's copy, or
+     * the files that a backup holds.
+     */
+    SpaceLimits withRoomForCopy(long space) {
+        return new SpaceLimits(Math.min(maxStore, largestWithCopy(space)), minFree);
+    }
+
+    /** Whether files of some size take more than history should leave to them, if there is to be room for a copy. */
+    boolean crowdOutCopy(long files, long free) {
+        return files > largestWithCopy(files + free) * (1 - STORE_HEADROOM);
+    }
+
+    private long largestWithCopy(long space) {
+        return largestBeside(2, DISK_HEADROOM, space);
     }
 
     /** Whether less is free than history should leave. */
@@ -57,9 +74,10 @@ record SpaceLimits(long maxStore, long minFree) {
         return free < DISK_HEADROOM * reserveBeside(store);
     }
 
-    /** Solves {@code store + reserves * reserveBeside(store) = space}. Negative if not even the reserves fit. */
-    private long largestBeside(double reserves, long space) {
-        double forCompaction = Math.max(space / (1 + reserves * FOR_COMPACTION), space - reserves * MAX_FOR_COMPACTION);
-        return (long) Math.min(space - reserves * minFree, forCompaction);
+    /** Solves {@code stores * store + reserves * reserveBeside(store) = space}. Negative if not even the reserves fit. */
+    private long largestBeside(int stores, double reserves, long space) {
+        double forCompaction = Math.max(
+                space / (stores + reserves * FOR_COMPACTION), (space - reserves * MAX_FOR_COMPACTION) / stores);
+        return (long) Math.min((space - reserves * minFree) / stores, forCompaction);
     }
 }

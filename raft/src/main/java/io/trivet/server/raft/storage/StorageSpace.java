@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>History, garbage and the log can be reclaimed, so they only use up the {@link Room}, and writes wait. There is a
  * {@link #shortage} only if the node would be beyond its limits without them, or if reclaiming has stalled.
+ *
+ * <p>They also leave room for a copy of the store, without which this node could not catch up by a snapshot. If current data alone
+ * takes that room, they do not give way for it.
  */
 public final class StorageSpace implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageSpace.class);
@@ -95,6 +98,9 @@ public final class StorageSpace implements AutoCloseable {
     private volatile long reserve;
     private volatile long lastFreeBytes;
     private volatile long mergedTables;
+    /** The least size of the store since it is full, with what it has yet to flush. Used only by {@link #check}. */
+    private long sizeWhenFull = Long.MAX_VALUE;
+
     private long mergedSoFar; // used only by the reclaimer
     private long flushed; // used only by the reclaimer
     private boolean closed; // guarded by this
@@ -240,14 +246,24 @@ public final class StorageSpace implements AutoCloseable {
         long max = bounds.maxStore();
         boolean wasShort = !shortage.isEmpty();
         String exceeded = exceededLimit(taken - uncounted, free, kept, wasShort);
-        boolean isDiskTight = bounds.isDiskTight(taken, free);
-        long space = isDiskTight ? spaceForStore(taken, free, kept) : taken + free;
-        boolean isNear = isDiskTight || taken > bounds.largestWithHistory(space);
-        Outlook outlook = isNear ? store.surplus(surplus -> outlook(surplus, bounds, space)) : Outlook.AMPLE;
-        boolean isFull = !exceeded.isEmpty() && !outlook.mayFit();
         long unflushed = unflushedBytes(figures);
-        room = room(bounds, taken + unflushed, free - unflushed, space, isFull ? Room.ALL_HISTORY : outlook.goal());
-        boolean hasStalled = progress.hasStalled(room.largeBytes(), scheduler.nanoTime());
+        boolean isBelowReserves = bounds.isDiskTight(taken, free);
+        boolean mayBeCrowded = isBelowReserves || bounds.crowdOutCopy(disk.totalBytes() - free, free);
+        long own = mayBeCrowded ? Math.max(taken, disk.ownBytes()) : taken; // spares a look at each file
+        long space = spaceForStore(own, taken, free, kept);
+        boolean isCrowded = bounds.crowdOutCopy(own, free);
+        boolean isNear = isBelowReserves || isCrowded || taken > bounds.largestWithHistory(space);
+        Outlook outlook = isNear ? store.surplus(surplus -> outlook(surplus, bounds, space, kept)) : Outlook.AMPLE;
+        boolean isDiskTight = isBelowReserves || (isCrowded && outlook.fitsCopy());
+        boolean isFull = !exceeded.isEmpty() && !outlook.mayFit();
+        sizeWhenFull = isFull ? Math.min(sizeWhenFull, taken + unflushed) : Long.MAX_VALUE;
+        long goal = !isFull ? outlook.goal() : erasesHistory(outlook, taken + unflushed) ? Room.ALL_HISTORY : 0;
+        Room most = room(bounds, taken + unflushed, free - unflushed, space, goal);
+        Room wanted = outlook.fitsCopy()
+                ? room(bounds.withRoomForCopy(space), taken + unflushed, free - unflushed, space, goal)
+                : most;
+        boolean hasStalled = progress.hasStalled(wanted.largeBytes(), scheduler.nanoTime());
+        room = hasStalled ? most : wanted;
         boolean refuses = wasShort || isFull || hasStalled;
         String found = refuses && !exceeded.isEmpty() ? exceeded : inodeShortage(files, wasShort);
 
@@ -266,6 +282,17 @@ public final class StorageSpace implements AutoCloseable {
         }
         store.throttleWrites(found.isEmpty() && free >= kept);
         return Math.min(free - kept, max - taken) > MAX_IN_LONG_INTERVAL ? LONG_INTERVAL : INTERVAL;
+    }
+
+    /**
+     * Whether a full store is to keep no history. The history that it has stays, unless its space would end the shortage, or
+     * deletions go on adding to it: they have to be compacted at once, and so has all before them.
+     */
+    private boolean erasesHistory(Outlook outlook, long size) {
+        return room.compactionGoal() == Room.ALL_HISTORY
+                || outlook.fitsWithoutHistory()
+                || !compactionFreesSpace()
+                || size - sizeWhenFull > keptHistoryBytes();
     }
 
     /** Which limit on bytes this node is beyond, and what to do about it; empty if none. */
@@ -293,24 +320,32 @@ public final class StorageSpace implements AutoCloseable {
      * What the store and its reserve could take of the disk, if the log were cut and all replaced files deleted. What is not
      * {@linkplain #worthASnapshot worth a snapshot} stays.
      */
-    private long spaceForStore(long taken, long free, long kept) {
-        long own = disk.ownBytes() - LOG_FILE_BYTES - kept / MARGIN;
-        return Math.max(own, taken) + Math.max(free, freeBytes()); // files may have been deleted meanwhile
+    private long spaceForStore(long own, long taken, long free, long kept) {
+        long reclaimable = Math.max(own - LOG_FILE_BYTES - kept / MARGIN, taken);
+        return reclaimable + Math.max(free, freeBytes()); // files may have been deleted meanwhile
     }
 
     /**
      * @param mayFit whether reclaiming may bring the store within the limits
+     * @param fitsWithoutHistory whether it may end a shortage if even the newest history goes
+     * @param fitsCopy whether it leaves room for a copy of the store
      * @param goal see {@link Room#compactionGoal}
      */
-    private record Outlook(long garbageBytes, boolean mayFit, long goal) {
-        static final Outlook AMPLE = new Outlook(0, true, 0);
+    private record Outlook(long garbageBytes, boolean mayFit, boolean fitsWithoutHistory, boolean fitsCopy, long goal) {
+        static final Outlook AMPLE = new Outlook(0, true, true, true, 0);
     }
 
-    private Outlook outlook(Surplus surplus, SpaceLimits bounds, long space) {
+    private Outlook outlook(Surplus surplus, SpaceLimits bounds, long space, long kept) {
+        long history = keptHistoryBytes();
+        long withCopy = bounds.withRoomForCopy(space).largestWithHistory(space);
+        boolean fitsCopy = surplus.willShrinkTo(withCopy, history);
+        boolean mayFit = surplus.mayShrinkTo(bounds.largestStore(space), history);
         return new Outlook(
                 surplus.garbageBytes(),
-                surplus.mayShrinkTo(bounds.largestStore(space), keptHistoryBytes()),
-                surplus.compactionFor(bounds.largestWithHistory(space), keptHistoryBytes()));
+                mayFit,
+                mayFit || surplus.mayShrinkTo(bounds.largestStore(space - kept / MARGIN), 0),
+                fitsCopy,
+                surplus.compactionFor(fitsCopy ? withCopy : bounds.largestWithHistory(space), history));
     }
 
     /** Takes the sizes as they will be after a flush. Small writes do not wait for the log or replaced files. */

@@ -236,6 +236,54 @@ class StorageSpaceTest {
     }
 
     @Test
+    void when_historyGrowsOnASmallDisk_then_itLeavesRoomForTheLeadersSnapshot() throws Exception {
+        write(10 * MIB, 100_000, 1);
+        StorageSpace space = space(32 * MIB, "limits.max_store=16MiB");
+        look(space, 22);
+        assertEquals("", space.shortage());
+        assertTrue(space.room().isUsedUp(), "a member that stopped now could not catch up");
+        assertEquals(0.3, (double) space.room().compactionGoal() / store.revision(), 0.1);
+
+        clock.advance(ReclaimProgress.TIMEOUT);
+        look(space, 22);
+        assertFalse(space.room().isUsedUp(), "writes do not wait for ever for that room");
+    }
+
+    @Test
+    void when_theLogTakesTheRoomForASnapshot_then_itIsCut() throws Exception {
+        StorageSpace space = space(256 * MIB);
+        disk.ownBytes = 120 * MIB;
+        look(space, 136);
+        assertTrue(space.needsSnapshot(120 * MIB));
+    }
+
+    @Test
+    void when_currentDataLeavesNoRoomForASnapshot_then_historyStaysAndWritesGoOn() throws Exception {
+        write(10 * MIB, 100_000, 80);
+        StorageSpace space = space(32 * MIB, "limits.max_store=16MiB");
+        look(space, 22);
+        assertFalse(space.isTight());
+        assertEquals(0, space.room().compactionGoal());
+    }
+
+    @Test
+    void when_otherFilesFillTheDisk_then_historyStaysUnlessThatHelpsOrDeletionsAddToIt() throws Exception {
+        write(5 * MIB, 900, 256);
+        StorageSpace space = space(400 * MIB, "limits.max_store=8MiB");
+        look(space, 50);
+        assertFalse(space.shortage().isEmpty());
+        assertEquals(0, space.room().compactionGoal());
+
+        write(2 * MIB, 900, 256); // takes space as deletions do
+        look(space, 50);
+        assertEquals(Room.ALL_HISTORY, space.room().compactionGoal());
+
+        look(space, 300);
+        look(space, 98);
+        assertTrue(space.room().compactionGoal() > 0);
+    }
+
+    @Test
     void when_theLogTakesTheReserve_then_onlyLargeWritesWaitAndHistoryStays() throws Exception {
         write(10 * MIB, 100_000, 1);
         StorageSpace space = space(400 * MIB);
