@@ -12,7 +12,7 @@ const FULL_BAR = 10 // requests a second at least, or the page itself would fill
 const OLD_MILLIS = 25_000
 const WAITS = {
   disk: 'the disk', majority: 'the other nodes', leader: 'the leader', barrier: 'the leader to confirm the read', store: 'the store', client: 'the client',
-  memory: 'memory that other clients hold',
+  memory: 'memory that other clients hold', space: 'a node to reclaim space',
 }
 
 let refused // the token that got 403

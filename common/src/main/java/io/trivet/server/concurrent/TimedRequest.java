@@ -2,14 +2,17 @@ package io.trivet.server.concurrent;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The executor of a request's original thread, which also records what the request has waited for. Operations receive
- * it as their thread, and continue on it. The waits are recorded one after the other, from different threads. A wait
- * that lasts beyond the response may be missing.
+ * it as their thread, and continue on it. A request passes through phases, each with its reason, and an operation within a phase
+ * may know better. What it waits for when it is aborted counts too. Thread-safe.
  */
 public final class TimedRequest implements Executor {
     /** What a request can wait for. */
@@ -26,6 +29,8 @@ public final class TimedRequest implements Executor {
         BARRIER,
         /** Memory for its body or response, which other clients hold. */
         MEMORY,
+        /** Space, which a member is reclaiming. */
+        SPACE,
         /** The store, and all else that this node does. */
         STORE
     }
@@ -35,13 +40,33 @@ public final class TimedRequest implements Executor {
     private final Map<Wait, Long> waits = new EnumMap<>(Wait.class);
     private final long start;
 
+    private Wait phase = Wait.STORE;
+
     /** When the current phase began. */
     private long begun;
 
-    /** The time of the current phase that is already attributed to a wait. */
+    /** The total time that operations have recorded, and its value when the current phase began. */
     private long explained;
 
+    private long explainedBefore;
+
+    /** The newest operation that has not ended; null if there is none. */
+    private @Nullable Operation innermost;
+
     private boolean isLongRunning;
+
+    /** An operation in progress. The time of those that begin within it is not its own. */
+    private final class Operation {
+        private final @Nullable Operation outer = innermost;
+        private final long since = scheduler.nanoTime();
+        private final long explainedAtStart = explained;
+        private final LongConsumer explain;
+        private boolean hasEnded;
+
+        Operation(LongConsumer explain) {
+            this.explain = explain;
+        }
+    }
 
     /** @param begun when the request arrived, by {@link Scheduler#nanoTime} */
     public TimedRequest(Scheduler scheduler, Executor thread, long begun) {
@@ -56,40 +81,69 @@ public final class TimedRequest implements Executor {
         thread.execute(task);
     }
 
-    /** Records a wait, if the thread is that of a timed request. */
-    public static void waited(Executor thread, Wait reason, long nanos) {
-        if (thread instanceof TimedRequest request) {
-            request.waits.merge(reason, nanos, Long::sum);
-            request.explained += nanos;
-        }
+    /** Records a wait. Only for the explanation of an operation. */
+    public synchronized void waited(Wait reason, long nanos) {
+        waits.merge(reason, nanos, Long::sum);
+        explained += nanos;
     }
 
     /** Starts an operation, and records its duration as a wait if the thread is that of a timed request. */
     public static <T> CompletableFuture<T> timed(
             Executor thread, Wait reason, Supplier<CompletableFuture<T>> operation) {
-        if (!(thread instanceof TimedRequest request)) {
-            return operation.get();
+        return thread instanceof TimedRequest request
+                ? request.timed(nanos -> request.waited(reason, nanos), operation)
+                : operation.get();
+    }
+
+    /**
+     * Starts an operation that may wait for several reasons.
+     *
+     * @param explain gets its duration once it or the request ends, and records that as {@link #waited}
+     */
+    public <T> CompletableFuture<T> timed(LongConsumer explain, Supplier<CompletableFuture<T>> operation) {
+        Operation running = begin(explain); // the operation may complete before it returns
+        return operation.get().whenComplete((done, failure) -> finish(running));
+    }
+
+    private synchronized Operation begin(LongConsumer explain) {
+        Operation operation = new Operation(explain);
+        innermost = operation;
+        return operation;
+    }
+
+    private synchronized void finish(Operation operation) {
+        while (!operation.hasEnded) {
+            endInnermost(scheduler.nanoTime());
         }
-        long since = request.scheduler.nanoTime(); // the operation may complete before it returns
-        return operation
-                .get()
-                .whenComplete((done, failure) -> waited(request, reason, request.scheduler.nanoTime() - since));
     }
 
-    /** Ends a phase of the request, and attributes its remaining time to this reason. */
-    public void endPhase(Wait reason) {
-        endPhase(reason, scheduler.nanoTime());
+    private void endInnermost(long now) {
+        Operation operation = Objects.requireNonNull(innermost);
+        innermost = operation.outer;
+        operation.hasEnded = true;
+        operation.explain.accept(Math.max(0, now - operation.since - (explained - operation.explainedAtStart)));
     }
 
-    private void endPhase(Wait reason, long now) {
-        waits.merge(reason, Math.max(0, now - begun - explained), Long::sum);
+    /** Attributes the request's time from now on to a reason. The first phase is {@link Wait#STORE}. */
+    public synchronized void beginPhase(Wait reason) {
+        if (reason != phase) {
+            endPhase(scheduler.nanoTime());
+            phase = reason;
+        }
+    }
+
+    private void endPhase(long now) {
+        waits.merge(phase, Math.max(0, now - begun - (explained - explainedBefore)), Long::sum);
         begun = now;
-        explained = 0;
+        explainedBefore = explained;
     }
 
-    /** Ends the last phase of a request that has taken {@code nanos} in total. */
-    public void end(Wait reason, long nanos) {
-        endPhase(reason, start + nanos);
+    /** Ends a request that has taken {@code nanos} in total. */
+    public synchronized void end(long nanos) {
+        while (innermost != null) {
+            endInnermost(start + nanos);
+        }
+        endPhase(start + nanos);
     }
 
     /**
@@ -105,7 +159,7 @@ public final class TimedRequest implements Executor {
     }
 
     /** The nanoseconds that the request has waited, by reason. */
-    public Map<Wait, Long> waits() {
+    public synchronized Map<Wait, Long> waits() {
         return new EnumMap<>(waits);
     }
 }

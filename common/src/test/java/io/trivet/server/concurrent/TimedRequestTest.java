@@ -13,15 +13,16 @@ class TimedRequestTest {
     void when_requestEnds_then_itsWaitsAreAsLongAsIt() {
         ManualScheduler scheduler = new ManualScheduler();
         TimedRequest request = new TimedRequest(scheduler, Runnable::run, scheduler.nanoTime());
+        request.beginPhase(Wait.CLIENT);
         scheduler.advance(Duration.ofNanos(10));
-        request.endPhase(Wait.CLIENT);
+        request.beginPhase(Wait.STORE);
         CompletableFuture<Void> synced = new CompletableFuture<>();
         TimedRequest.timed(request, Wait.DISK, () -> synced);
         scheduler.advance(Duration.ofNanos(20));
         synced.complete(null);
         scheduler.advance(Duration.ofNanos(5));
-        request.endPhase(Wait.STORE);
-        request.end(Wait.CLIENT, 40);
+        request.beginPhase(Wait.CLIENT);
+        request.end(40);
         assertEquals(Map.of(Wait.CLIENT, 15L, Wait.DISK, 20L, Wait.STORE, 5L), request.waits());
     }
 

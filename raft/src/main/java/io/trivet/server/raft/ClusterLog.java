@@ -1,12 +1,12 @@
 package io.trivet.server.raft;
 
 import io.trivet.server.concurrent.Deadline;
-import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.TimedRequest;
 import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.raft.level.LevelGate;
 import io.trivet.server.raft.read.Reads;
 import io.trivet.server.raft.storage.LogState;
+import io.trivet.server.raft.storage.Stopwatch;
 import io.trivet.server.raft.write.ClusterClock;
 import io.trivet.server.raft.write.WriteQueue;
 import io.trivet.statemachine.command.Level;
@@ -17,11 +17,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The log as the running node provides it. */
-record ClusterLog(Scheduler scheduler, LevelGate gate, WriteQueue writes, Reads reads, ClusterClock clock, LogState log)
+/**
+ * The log as the running node provides it.
+ *
+ * @param applying runs while the store applies entries
+ */
+record ClusterLog(LevelGate gate, WriteQueue writes, Reads reads, ClusterClock clock, LogState log, Stopwatch applying)
         implements ReplicatedLog {
 
     @Override
@@ -45,21 +50,23 @@ record ClusterLog(Scheduler scheduler, LevelGate gate, WriteQueue writes, Reads 
     }
 
     /**
-     * Records in a timed request what its write has waited for. On the leader that is the disk while the log is
-     * writing, and otherwise the other members.
+     * Records in a timed request what its write has waited for. On the leader that is the store while it applies
+     * entries, the disk while the log is writing, and otherwise the other members.
      */
     private CompletableFuture<Outcome> timed(Executor thread, Supplier<CompletableFuture<Outcome>> write) {
-        if (!(thread instanceof TimedRequest) || !isLeader()) {
+        if (!(thread instanceof TimedRequest request) || !isLeader()) {
             return TimedRequest.timed(thread, Wait.LEADER, write);
         }
-        long begun = scheduler.nanoTime();
         long writing = log.writingNanos();
-        return write.get().whenComplete((outcome, failure) -> {
-            long nanos = scheduler.nanoTime() - begun;
-            long disk = Math.max(0, Math.min(nanos, log.writingNanos() - writing));
-            TimedRequest.waited(thread, Wait.DISK, disk);
-            TimedRequest.waited(thread, Wait.MAJORITY, nanos - disk);
-        });
+        long applied = applying.totalNanos();
+        LongConsumer explain = nanos -> {
+            long store = Math.clamp(applying.totalNanos() - applied, 0, nanos);
+            long disk = Math.clamp(log.writingNanos() - writing, 0, nanos - store);
+            request.waited(Wait.STORE, store);
+            request.waited(Wait.DISK, disk);
+            request.waited(Wait.MAJORITY, nanos - store - disk);
+        };
+        return request.timed(explain, write);
     }
 
     @Override

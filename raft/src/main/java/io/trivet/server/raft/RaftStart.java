@@ -224,7 +224,8 @@ public final class RaftStart {
                 roundTrip,
                 metrics);
         LevelGate gate = new LevelGate(store, deadline -> reads.readBarrier(deadline, Runnable::run));
-        log = new ClusterLog(scheduler, gate, writes, reads, clock, storage);
+        log = new ClusterLog(
+                gate, writes, reads, clock, storage, storage.health().apply());
         long firstTerm = members.incarnation().firstTerm();
         pages = new LogPages( // before the first write, so that it knows the stamp of a restored store
                 this::record, store, node::appliedIndex, firstTerm, stopped, storage.health()::reportCorruption);

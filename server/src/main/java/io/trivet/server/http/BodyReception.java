@@ -230,7 +230,7 @@ final class BodyReception implements IoCallback {
     private void enter(State next) {
         boolean isWaiting = next == State.WAITING;
         if (isWaiting != (state == State.WAITING)) {
-            RequestLoad.endPhase(exchange, isWaiting ? Wait.CLIENT : Wait.MEMORY);
+            RequestLoad.beginPhase(exchange, isWaiting ? Wait.MEMORY : Wait.CLIENT);
             if (http2 != null && expected > FlowLimits.NARROW_WINDOW_BYTES) {
                 http2.countWaitingBodies(isWaiting ? 1 : -1);
             }

@@ -218,13 +218,11 @@ final class Dispatcher implements HttpHandler {
         } else if (!Flow.memory(exchange).buffer(0, 0)) {
             sendAtOnce(exchange, refusal(exchange, BodyReception.noMemory(), route.write()));
         } else {
+            RequestLoad.beginPhase(exchange, Wait.BARRIER); // to look the token up
             exchange.dispatch(
                     SameThreadExecutor.INSTANCE,
                     () -> authorized.whenCompleteAsync(
-                            (caller, refusal) -> {
-                                RequestLoad.endPhase(exchange, Wait.BARRIER); // to look the token up
-                                receive(exchange, route, path, caller, refusal);
-                            },
+                            (caller, refusal) -> receive(exchange, route, path, caller, refusal),
                             exchange.getIoThread()));
         }
     }
@@ -251,19 +249,14 @@ final class Dispatcher implements HttpHandler {
             // A probe waits for nothing, as a failed one may get the node killed.
             handle(exchange, route, path, caller, NO_BODY);
         } else {
+            if (!exchange.isRequestComplete()) {
+                RequestLoad.beginPhase(exchange, Wait.CLIENT);
+            }
             bodies.receive(
                     exchange,
                     route.maxBody(),
-                    body -> {
-                        if (body.length > 0) {
-                            RequestLoad.endPhase(exchange, Wait.CLIENT);
-                        }
-                        handle(exchange, route, path, caller, body);
-                    },
-                    problem -> {
-                        RequestLoad.endPhase(exchange, Wait.CLIENT);
-                        send(exchange, refusal(exchange, problem, route.write()), route.write());
-                    });
+                    body -> handle(exchange, route, path, caller, body),
+                    problem -> send(exchange, refusal(exchange, problem, route.write()), route.write()));
         }
     }
 
@@ -362,6 +355,7 @@ final class Dispatcher implements HttpHandler {
      * fails with such a refusal must have changed nothing, and must have sent nothing. A read is also repeated if its response finds no memory.
      */
     private void handle(HttpServerExchange exchange, Route route, String path, Authorization caller, byte[] body) {
+        RequestLoad.beginPhase(exchange, Wait.STORE);
         Supplier<CompletableFuture<Response>> attempt = () -> call(exchange, route, path, caller, body)
                 .exceptionallyCompose(failure -> access.reconsider(exchange, route, path, failure)
                         .thenComposeAsync(now -> call(exchange, route, path, now, body), exchange.getIoThread()));

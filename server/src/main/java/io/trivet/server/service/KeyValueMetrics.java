@@ -50,11 +50,9 @@ final class KeyValueMetrics {
                 "trivet.operations.refused", "Reads and writes that were refused, and had no effect", "reason", reason);
     }
 
-    /** Records that a read has passed its barrier. Returns the wait in nanoseconds. */
-    long barrier(long begun) {
-        long nanos = scheduler.nanoTime() - begun;
-        barrier.record(nanos, TimeUnit.NANOSECONDS);
-        return nanos;
+    /** Records that a read has passed its barrier. */
+    void barrier(long begun) {
+        barrier.record(scheduler.nanoTime() - begun, TimeUnit.NANOSECONDS);
     }
 
     /** Records a look-up on the I/O thread, whether or not it found the key's record in time. */

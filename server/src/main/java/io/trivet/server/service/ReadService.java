@@ -64,18 +64,18 @@ public final class ReadService {
         }
         long begun = scheduler.nanoTime();
         Deadline deadline = options.deadline(scheduler);
-        CompletableFuture<?> fresh = access.fresh(options, deadline, thread);
+        CompletableFuture<?> fresh =
+                TimedRequest.timed(thread, Wait.BARRIER, () -> access.fresh(options, deadline, thread));
         CompletableFuture<?> prefetched =
                 fresh.isDone() || options.isPast() || store.isCached(key) ? DONE : prefetch(key, fresh, thread);
         CompletableFuture<?> ready = fresh.thenCompose(reached -> prefetched);
         BiFunction<Object, @Nullable Throwable, CompletableFuture<KvRead>> next = (done, failure) -> {
             if (failure != null) {
-                TimedRequest.waited(thread, Wait.BARRIER, scheduler.nanoTime() - begun);
                 return CompletableFuture.failedFuture(Threads.unwrap(failure));
             }
             access.requireNoMigration(options.consistency());
             if (options.consistency() == Consistency.LINEARIZABLE) {
-                TimedRequest.waited(thread, Wait.BARRIER, access.metrics.barrier(begun));
+                access.metrics.barrier(begun);
             }
             return lookUp(key, options, deadline);
         };

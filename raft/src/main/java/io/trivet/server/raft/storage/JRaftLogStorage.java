@@ -72,9 +72,6 @@ public final class JRaftLogStorage implements LogStorage {
     private final DiskHealth health;
     private final Stopwatch writing;
 
-    /** The total duration of the log's completed writes. */
-    private volatile long writingNanos;
-
     /** @param commit is notified of the entries that are on disk */
     public JRaftLogStorage(
             Scheduler scheduler, Path directory, WriteMetrics metrics, CommitIndexAdvancer commit, DiskHealth health) {
@@ -190,8 +187,6 @@ public final class JRaftLogStorage implements LogStorage {
 
     private void hasWritten() {
         syncedIndex = log().lastIndex();
-        long before = writingNanos; // this thread alone writes it
-        writingNanos = before + writing.nanos();
         writing.stop();
         lock.lock();
         try {
@@ -232,7 +227,7 @@ public final class JRaftLogStorage implements LogStorage {
 
     /** The total nanoseconds that the log has spent writing since the node's start. */
     long writingNanos() {
-        return writingNanos + writing.nanos();
+        return writing.totalNanos();
     }
 
     /**

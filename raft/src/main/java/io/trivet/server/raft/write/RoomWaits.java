@@ -3,6 +3,8 @@ package io.trivet.server.raft.write;
 import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
+import io.trivet.server.concurrent.TimedRequest;
+import io.trivet.server.concurrent.TimedRequest.Wait;
 import io.trivet.server.concurrent.TimerThread;
 import io.trivet.server.failure.Failure.Cause;
 import io.trivet.server.failure.FailureException;
@@ -39,15 +41,17 @@ final class RoomWaits {
         final Write write;
         final long outcomeBytes;
         final Deadline deadline;
+        final Executor thread;
         final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
         /** Its place in the line, which it keeps when it is sent in vain; 0 until it first waits. */
         long place;
 
-        Request(Write write, long outcomeBytes, Deadline deadline) {
+        Request(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
             this.write = write;
             this.outcomeBytes = outcomeBytes;
             this.deadline = deadline;
+            this.thread = thread;
         }
     }
 
@@ -66,7 +70,7 @@ final class RoomWaits {
 
     /** Sends a write, at once unless others of its size wait. */
     CompletableFuture<Outcome> propose(Write write, long outcomeBytes, Deadline deadline, Executor thread) {
-        Request request = new Request(write, outcomeBytes, deadline);
+        Request request = new Request(write, outcomeBytes, deadline, thread);
         if ((small.isInUse || large.isInUse) && SpaceGate.addsData(write) && lineOf(write).isInUse) {
             lineOf(write).add(request);
         } else {
@@ -110,6 +114,9 @@ final class RoomWaits {
         private volatile boolean isInUse;
 
         void add(Request request) {
+            if (request.place == 0) {
+                var _ = TimedRequest.timed(request.thread, Wait.SPACE, () -> request.outcome);
+            }
             synchronized (this) {
                 if (request.place == 0) {
                     request.place = ++places;

@@ -50,20 +50,16 @@ public final class RequestLoad {
         }
     }
 
-    /**
-     * Ends a phase of a request, and records what it was spent on, unless the services have recorded something more
-     * precise.
-     */
-    public static void endPhase(HttpServerExchange exchange, Wait reason) {
+    /** Says what a request waits for from now on, unless the services record something more precise. */
+    public static void beginPhase(HttpServerExchange exchange, Wait reason) {
         TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null) {
-            thread.endPhase(reason);
+            thread.beginPhase(reason);
         }
     }
 
     /** Called when the response is about to be sent. */
     public void responding(HttpServerExchange exchange, Response response) {
-        endPhase(exchange, Wait.STORE);
         if (response.body() instanceof Body.Pushed) {
             Request.expectLongRunning(exchange);
         }
@@ -80,7 +76,7 @@ public final class RequestLoad {
         counts.count(caller, () -> AuditSubject.of(exchange, path));
         TimedRequest thread = exchange.getAttachment(Request.THREAD);
         if (thread != null && nanos >= slowNanos && !thread.isLongRunning()) {
-            thread.end(Wait.CLIENT, nanos);
+            thread.end(nanos);
             slow.add(() -> new SlowRequest(
                     Instant.now().truncatedTo(ChronoUnit.MILLIS),
                     exchange.getRequestMethod().toString(),

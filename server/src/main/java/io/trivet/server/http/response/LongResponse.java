@@ -89,7 +89,7 @@ final class LongResponse implements ResponseWriter.Listener {
             closeParts();
         } else {
             isMaking = true;
-            RequestLoad.endPhase(exchange, Wait.CLIENT);
+            RequestLoad.beginPhase(exchange, Wait.MEMORY);
             long bytes = Flow.responseBytes(exchange, expectedBytes);
             reservation = connection.responses().tryReserve(bytes);
             if (reservation != null) {
@@ -103,7 +103,7 @@ final class LongResponse implements ResponseWriter.Listener {
     private void granted(Pool.Reservation taken) {
         if (taken.equals(reservation)) {
             reservation = null;
-            RequestLoad.endPhase(exchange, Wait.MEMORY);
+            RequestLoad.beginPhase(exchange, Wait.STORE);
             body.executor().execute(() -> make(taken));
         }
     }
@@ -128,7 +128,7 @@ final class LongResponse implements ResponseWriter.Listener {
 
     private void made(byte @Nullable [] next, Pool.Reservation taken) {
         isMaking = false;
-        RequestLoad.endPhase(exchange, Wait.STORE);
+        RequestLoad.beginPhase(exchange, Wait.CLIENT);
         if (isClosed) {
             taken.close();
             closeParts();
@@ -137,6 +137,8 @@ final class LongResponse implements ResponseWriter.Listener {
         writer.adopt(taken);
         if (next == null) {
             writer.end();
+        } else if (next.length == 0) {
+            onWritable();
         } else {
             expectedBytes = next.length;
             write(next);

@@ -57,11 +57,11 @@ public final class Responder {
         if (!needsMemory(exchange, response) || memory.tryReserveResponse(bytes)) {
             return CompletableFuture.completedFuture(response);
         }
-        RequestLoad.endPhase(exchange, Wait.STORE);
+        RequestLoad.beginPhase(exchange, Wait.MEMORY);
         Executor thread = task -> Threads.execute(exchange.getIoThread(), task);
         return CompletableFuture.completedFuture(bytes + bytes / 16) // the records may grow meanwhile
                 .thenComposeAsync(memory::reserveResponse, thread)
-                .whenComplete((isReserved, failure) -> RequestLoad.endPhase(exchange, Wait.MEMORY))
+                .whenComplete((isReserved, failure) -> RequestLoad.beginPhase(exchange, Wait.STORE))
                 .thenComposeAsync(
                         isReserved -> isReserved
                                 ? again.get()
@@ -88,6 +88,7 @@ public final class Responder {
 
     /** Starts to send a response. Does not block. */
     public void send(HttpServerExchange exchange, Response response) {
+        RequestLoad.beginPhase(exchange, Wait.CLIENT);
         Pool.Reservation reserved = Flow.memory(exchange).handOverResponse();
         if (reserved != null && !needsMemory(exchange, response)) { // it was for another response
             reserved.close();
