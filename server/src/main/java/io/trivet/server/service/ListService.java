@@ -14,6 +14,7 @@ import io.trivet.statemachine.StoreView;
 import io.trivet.statemachine.changes.ChangePosition;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
+import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.history.HistoryPage;
 import io.trivet.statemachine.history.HistoryRequest;
 import io.trivet.statemachine.list.ListRequest;
@@ -28,14 +29,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists of records and of locks. Thread-safe. They run on dedicated threads, so that a long list does not delay reads
  * of single keys. Each page reads the store only briefly, so that it does not delay the installation of a snapshot
  * either; a list of locks may delay it for a second. Futures fail with {@link FailureException}.
+ *
+ * <p>No task reads more than a few pages of the store. A read that needs more continues in a new task, and meanwhile holds
+ * no records that are not counted.
  */
 public final class ListService implements AutoCloseable {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private static final int PAGE_THREADS = 2;
     private static final int MAX_LOCK_LISTS = 16;
 
@@ -68,25 +74,43 @@ public final class ListService implements AutoCloseable {
     /** Reads a page. */
     public CompletableFuture<KvList> list(ListRequest request, ReadOptions options, Executor thread) {
         Deadline deadline = options.deadline(scheduler).latest();
-        return access.whenFresh(options, thread, pages, FlowLimits.READ_BYTES, () -> {
+        return access.beginWhenFresh(options, thread, pages, () -> {
             Duration staleness = staleness(options);
             ListRequest first =
                     options.at() == null ? request : request.withRevision(PastRevisions.of(options, access));
-            ListResult.Page page = first.detail() == Detail.COUNT
+            CompletableFuture<ListResult.Page> found = first.detail() == Detail.COUNT
                     ? count(first, deadline)
-                    : page(next -> store.view(view -> view.list(next)), first, deadline);
-            return new KvList(page, options.consistency(), staleness);
+                    : firstEntries(next -> store.view(view -> view.list(next)), first, deadline);
+            return found.thenApply(page -> new KvList(page, options.consistency(), staleness));
         });
+    }
+
+    /**
+     * Reads until there is an entry or the range is exhausted, because a page of the store may be empty, and its count
+     * covers only part of the range.
+     */
+    private CompletableFuture<ListResult.Page> firstEntries(
+            Function<ListRequest, ListResult> source, ListRequest request, Deadline deadline) {
+        return DONE.thenCompose(
+                        now -> access.large.run(FlowLimits.READ_BYTES, deadline, () -> page(source, request, deadline)))
+                .thenCompose(page -> !page.entries().isEmpty() || page.rest() == null
+                        ? CompletableFuture.completedFuture(page)
+                        : DONE.thenComposeAsync(turn -> firstEntries(source, request.rest(page), deadline), pages)
+                                .thenApply(later -> joined(page, later)));
+    }
+
+    private static ListResult.Page joined(ListResult.Page empty, ListResult.Page later) {
+        return new ListResult.Page(
+                empty.revision(), empty.newest(), later.entries(), empty.count() + later.count(), later.rest());
     }
 
     /**
      * Counts within one held view, in which the revision stays the newest despite concurrent writes. A count at an
      * earlier revision would have to read the changes since.
      */
-    private ListResult.Page count(ListRequest request, Deadline deadline) {
-        try (HeldView view = hold()) {
-            return page(view::list, request, deadline);
-        }
+    private CompletableFuture<ListResult.Page> count(ListRequest request, Deadline deadline) {
+        HeldView view = hold();
+        return firstEntries(view::list, request, deadline).whenComplete((page, failure) -> view.close());
     }
 
     /**
@@ -156,7 +180,7 @@ public final class ListService implements AutoCloseable {
     public record Selected(long newest, List<ListResult.Found> items) {}
 
     /**
-     * Reads the records of a range that match a filter, as one result, at {@link ReadOptions#revision}. A request that has
+     * Reads a single key or a sorted range, as one result, at {@link ReadOptions#revision}. A request that has
      * reserved memory for its response may sort for only one record, which needs no turn.
      */
     public CompletableFuture<Selected> select(
@@ -187,19 +211,27 @@ public final class ListService implements AutoCloseable {
             Consumer<Pool> beforeWait,
             Function<RangeReader, T> first) {
         Deadline deadline = options.deadline(scheduler).latest();
-        Function<Sorts.Sort, T> read = sort -> {
+        Function<Sorts.Sort, CompletableFuture<T>> read = sort -> {
             HeldView view = hold();
-            try {
+            Supplier<T> begin = () -> {
                 T result = first.apply(
                         new RangeReader(this, pageCounts, view, range, filter, options.revision(), deadline, sort));
                 sort.outlastRead();
                 return result;
-            } catch (RuntimeException | Error e) {
-                view.close();
-                throw e;
-            }
+            };
+            Function<ListRequest, ListResult> source =
+                    filter.target() == Target.VALUE ? view::list : next -> view.outline(next, filter);
+            CompletableFuture<Void> sorted = filter.target() == Target.KEY
+                    ? DONE
+                    : sort.run(range, filter, options.revision(), next -> page(source, next, deadline));
+            return sorted.thenCompose(done -> access.large.run(FlowLimits.PAGE_BYTES, deadline, begin))
+                    .whenComplete((result, failure) -> {
+                        if (failure != null) {
+                            view.close();
+                        }
+                    });
         };
-        return access.whenFresh(options, thread, pages, large -> sorts.read(large, deadline, beforeWait, read));
+        return access.beginWhenFresh(options, thread, pages, () -> sorts.read(deadline, beforeWait, read));
     }
 
     /** Opens a view of the current store, for the pages of one list. The caller closes it. */
@@ -232,7 +264,7 @@ public final class ListService implements AutoCloseable {
     }
 
     /**
-     * Reads the next page of a list. Blocks.
+     * Reads the next page of a list, which may be empty. Blocks.
      *
      * @throws FailureException when the view does not have the revision, or the node stops
      */
@@ -240,27 +272,10 @@ public final class ListService implements AutoCloseable {
         return page(view::items, request, null);
     }
 
-    /**
-     * Reads until there is a record or the range is exhausted, because a page of the store may be empty, and its count
-     * covers only part of the range.
-     *
-     * @param source the store, or a view of it
-     */
+    /** @param source the store, or a view of it */
     ListResult.Page page(Function<ListRequest, ListResult> source, ListRequest request, @Nullable Deadline deadline) {
-        ListRequest next = request;
-        long count = 0;
-        long newest = 0;
-        while (true) {
-            checkDeadline(deadline);
-            ListRequest now = next;
-            ListResult.Page page = found(access.fromStore(() -> source.apply(now)));
-            count += page.count();
-            newest = newest == 0 ? page.newest() : newest; // from the first part, like the revision
-            if (!page.entries().isEmpty() || page.rest() == null) {
-                return new ListResult.Page(page.revision(), newest, page.entries(), count, page.rest());
-            }
-            next = next.rest(page);
-        }
+        checkDeadline(deadline);
+        return found(access.fromStore(() -> source.apply(request)));
     }
 
     /** See {@link HeldView#readValues}. */

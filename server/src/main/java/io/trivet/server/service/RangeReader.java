@@ -6,7 +6,6 @@ import io.trivet.server.flow.FlowLimits;
 import io.trivet.statemachine.HeldView;
 import io.trivet.statemachine.command.KeyRange;
 import io.trivet.statemachine.command.RangeFilter;
-import io.trivet.statemachine.command.RangeFilter.Target;
 import io.trivet.statemachine.disk.ReadBudget;
 import io.trivet.statemachine.list.FilteredRecords;
 import io.trivet.statemachine.list.ListRequest;
@@ -17,9 +16,11 @@ import io.trivet.statemachine.list.ListResult.Found;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +41,14 @@ public final class RangeReader implements AutoCloseable {
     private FilteredRecords filtered;
     private @Nullable KeyRange rest;
 
-    /** Holds the records from the first part on, if the range is sorted by something other than the key. */
+    /** Holds the records, if the range is sorted by something other than the key. */
     private final Sorts.Sort sort;
 
     /** How many records were read. */
     private long read;
+
+    /** The key of the last record that was read; null before the first. */
+    private byte @Nullable [] lastKey;
 
     /** The revision that is read, 0 before the first page. */
     private long revision;
@@ -121,10 +125,12 @@ public final class RangeReader implements AutoCloseable {
     }
 
     /**
-     * Reads the next part. Only the last part can be empty, and a part that reaches the limit is the last.
+     * Reads the next part, which is one page of the store unless the range is sorted. So any part may be short or empty.
+     * The records after the limit are counted in parts of their own: whether that takes one or many depends on caches, and
+     * the parts with records must be the same in each pass.
      *
-     * @param bytes the part ends with the record that brings it to about this size in memory
-     * @throws FailureException when the revision cannot be read, or too much would have to be sorted
+     * @param bytes the part ends at the latest with the record that brings it to about this size in memory
+     * @throws FailureException when the revision cannot be read
      */
     public Part next(long bytes) {
         if (filtered.isSorted()) {
@@ -135,14 +141,16 @@ public final class RangeReader implements AutoCloseable {
             known = countByEarlierPage();
         }
         boolean isFirst = read == 0;
-        while (!isExhausted() && (filtered.isFull() || filtered.bytes() < bytes)) {
-            readPage(Math.min(bytes, FlowLimits.PAGE_BYTES));
+        if (known != null && filtered.detail() == Detail.COUNT) {
+            rest = null;
         }
+        readPage(Math.min(bytes, FlowLimits.PAGE_BYTES));
         long size = filtered.bytes();
         List<Found> items = filtered.take();
         read += items.size();
-        if (isExhausted() && filter.isPage() && hasMore() && !items.isEmpty()) {
-            byte[] last = items.get(items.size() - 1).key();
+        byte[] last = items.isEmpty() ? lastKey : items.getLast().key();
+        lastKey = last;
+        if (isExhausted() && filter.isPage() && hasMore() && last != null) {
             counts.put(range.from(Arrays.copyOf(last, last.length + 1)), revision, count() - read);
         }
         return new Part(items, size, isFirst, new Position(filtered, rest, read, isExhausted()));
@@ -150,18 +158,12 @@ public final class RangeReader implements AutoCloseable {
 
     private Part nextSorted(long bytes) {
         if (known == null) {
-            sort.run(
-                    range,
-                    filter,
-                    revision,
-                    request -> page(
-                            filter.target() == Target.VALUE ? view::list : next -> view.outline(next, filter),
-                            request));
+            revision = sort.revision();
+            newest = sort.newest();
             known = sort.count();
         }
         boolean isFirst = read == 0;
-        FilteredRecords part =
-                new FilteredRecords(filter.keysOnly() ? RangeFilter.ALL.withKeysOnly() : RangeFilter.ALL);
+        FilteredRecords part = unfiltered();
         for (; read < sort.size() && part.bytes() < bytes; read++) {
             Found record = whole(sort.record((int) read));
             if (record != null) {
@@ -173,6 +175,17 @@ public final class RangeReader implements AutoCloseable {
         rest = read < sort.size() ? range : null;
         long size = part.bytes();
         return new Part(part.take(), size, isFirst, new Position(filtered, rest, read, isExhausted()));
+    }
+
+    private FilteredRecords unfiltered() {
+        return new FilteredRecords(filter.keysOnly() ? RangeFilter.ALL.withKeysOnly() : RangeFilter.ALL);
+    }
+
+    /** Reads the last record again that a part has had. Only for a range that is not sorted. */
+    public Found lastRecord() {
+        FilteredRecords one = unfiltered();
+        one.add(page(one.request(KeyRange.ofKey(Objects.requireNonNull(lastKey)), revision)));
+        return one.take().getFirst();
     }
 
     /** A record with its long value, unless those are skipped; null if it has to be looked up again. */
@@ -187,7 +200,7 @@ public final class RangeReader implements AutoCloseable {
                 : null;
     }
 
-    /** Derives the range's count from an earlier page; null if this node has served no earlier page of the list. */
+    /** Derives the range's count from an earlier page; null if this node has served none shortly before it. */
     private @Nullable Long countByEarlierPage() {
         PageCounts.Counted earlier = counts.find(range, revision);
         if (earlier == null) {
@@ -196,7 +209,8 @@ public final class RangeReader implements AutoCloseable {
         KeyRange between = new KeyRange(earlier.range().start(), range.start());
         ListRequest request =
                 new ListRequest(between, revision, false, Detail.COUNT, Folding.NONE, 1, FlowLimits.PAGE_BYTES);
-        return earlier.count() - lists.page(view::list, request, deadline).count();
+        ListResult.Page skipped = lists.page(view::list, request, deadline);
+        return skipped.rest() == null ? earlier.count() - skipped.count() : null;
     }
 
     private void readPage(long bytes) {
@@ -210,11 +224,7 @@ public final class RangeReader implements AutoCloseable {
     }
 
     private ListResult.Page page(ListRequest request) {
-        return page(skipsLongValues ? view::outline : view::list, request);
-    }
-
-    private ListResult.Page page(Function<ListRequest, ListResult> source, ListRequest request) {
-        ListResult.Page page = lists.page(source, request, deadline);
+        ListResult.Page page = lists.page(skipsLongValues ? view::outline : view::list, request, deadline);
         newest = newest == 0 ? page.newest() : newest;
         revision = page.revision();
         return page;
@@ -222,7 +232,12 @@ public final class RangeReader implements AutoCloseable {
 
     /** Whether everything was read. */
     private boolean isExhausted() {
-        return rest == null || (known != null && filtered.hasMore());
+        return rest == null;
+    }
+
+    /** Whether as many records were read as the limit allows. */
+    public boolean isAtLimit() {
+        return filtered.isFull();
     }
 
     /**
@@ -233,28 +248,18 @@ public final class RangeReader implements AutoCloseable {
      */
     public CompletableFuture<Long> sum(Executor executor, long bytes, Duration timeout, ToLongFunction<Part> size) {
         deadline = lists.deadline(timeout);
-        CompletableFuture<Long> sum = new CompletableFuture<>();
-        executor.execute(() -> add(0, executor, bytes, size, sum));
-        return sum;
-    }
-
-    private void add(
-            long before, Executor executor, long bytes, ToLongFunction<Part> size, CompletableFuture<Long> sum) {
-        try {
-            long now = before + size.applyAsLong(next(bytes));
-            if (isExhausted()) {
-                sum.complete(now);
-            } else {
-                executor.execute(() -> add(now, executor, bytes, size, sum));
-            }
-        } catch (RuntimeException | Error e) {
-            sum.completeExceptionally(e);
-        }
+        AtomicLong sum = new AtomicLong();
+        BooleanSupplier step = () -> {
+            sum.addAndGet(size.applyAsLong(next(bytes)));
+            return isExhausted();
+        };
+        return CompletableFuture.supplyAsync(() -> Turns.until(step, executor), executor)
+                .thenCompose(steps -> steps.thenApply(done -> sum.get()));
     }
 
     /**
      * Skips long values until {@link #goTo}: parts may have {@link ListResult.Unread} records, but keep their
-     * boundaries. Call it after the first part, which is when a range is sorted.
+     * boundaries.
      */
     public void skipLongValues() {
         skipsLongValues = true;
@@ -265,7 +270,7 @@ public final class RangeReader implements AutoCloseable {
         return gaps.isEmpty() || lists.readValues(view, gaps, into);
     }
 
-    /** Whether the range is sorted, and has had to wait for its turn for that. Known after the first part. */
+    /** Whether the range is sorted, and has had to wait for its turn for that. */
     public boolean isLargeSort() {
         return sort.isLarge();
     }

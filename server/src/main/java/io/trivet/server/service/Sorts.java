@@ -33,7 +33,6 @@ final class Sorts {
 
     private final Scheduler scheduler;
     private final Executor executor;
-    private final Executor sorter;
     private final NodeMemory node;
     private final Pool pool;
     private final long largestBytes;
@@ -44,11 +43,10 @@ final class Sorts {
     /** The sorts that still hold their values after {@link FlowLimits#KEEP_RESERVATION}. */
     private final Set<Sort> slow = ConcurrentHashMap.newKeySet();
 
-    /** @param executor runs short tasks */
+    /** @param executor runs short tasks, such as the read of one page */
     Sorts(Scheduler scheduler, NodeMemory memory, Executor executor) {
         this.scheduler = scheduler;
         this.executor = executor;
-        this.sorter = scheduler.pool("trivet-sorts", 1);
         this.node = memory;
         this.pool = memory.sorts();
         this.largestBytes = memory.budget().largestSortBytes();
@@ -68,21 +66,22 @@ final class Sorts {
      * @param read must eventually close the sort, unless it fails
      */
     <T> CompletableFuture<T> read(
-            LargeReads large, Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
-        return DONE.thenCompose(now -> large.run(FlowLimits.PAGE_BYTES, deadline, () -> attempt(null, read)))
+            Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, CompletableFuture<T>> read) {
+        return attempt(null, read)
                 .exceptionallyCompose(failure -> Threads.unwrap(failure) instanceof LargeException
                         ? inTurn(deadline, beforeWait, read)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private <T> CompletableFuture<T> inTurn(Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, T> read) {
+    private <T> CompletableFuture<T> inTurn(
+            Deadline deadline, Consumer<Pool> beforeWait, Function<Sort, CompletableFuture<T>> read) {
         if (node.isHeapFull()) {
             throw FailureException.heapFull();
         }
         beforeWait.accept(pool);
         return reserve(turns, deadline)
                 .thenCompose(turn -> reserve(pool, deadline)
-                        .thenApplyAsync(memory -> attempt(memory, read), sorter)
+                        .thenComposeAsync(memory -> attempt(memory, read), executor)
                         .whenComplete((result, failure) -> turn.close()));
     }
 
@@ -98,14 +97,14 @@ final class Sorts {
         });
     }
 
-    private <T> T attempt(Pool.@Nullable Reservation memory, Function<Sort, T> read) {
+    private <T> CompletableFuture<T> attempt(
+            Pool.@Nullable Reservation memory, Function<Sort, CompletableFuture<T>> read) {
         Sort sort = new Sort(memory);
-        try {
-            return read.apply(sort);
-        } catch (RuntimeException | Error e) {
-            sort.close();
-            throw e;
-        }
+        return DONE.thenCompose(now -> read.apply(sort)).whenComplete((result, failure) -> {
+            if (failure != null) {
+                sort.close();
+            }
+        });
     }
 
     private void giveWay() {
@@ -131,6 +130,8 @@ final class Sorts {
 
         private long bytes;
         private long count;
+        private long revision;
+        private long newest;
         private boolean hasMore;
 
         private Scheduler.Timeout aging = () -> {};
@@ -141,49 +142,97 @@ final class Sorts {
         }
 
         /**
-         * Reads the whole range. Blocks.
+         * Reads the whole range, a page in each task. Fails if the records exceed the memory limit of a sort.
          *
-         * @param revision the revision to read; 0 for the newest
-         * @throws FailureException when the records exceed the memory limit of a sort
+         * @param at the revision to read; 0 for the newest
          */
-        synchronized void run(
-                KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
-            FilteredRecords whole = scan(range, filter, revision, pages);
-            boolean cannotShrink = filter.keysOnly() || filter.target() == RangeFilter.Target.VALUE;
-            FilteredRecords filtered =
-                    whole != null || cannotShrink ? whole : scan(range, filter.withKeysOnly(), revision, pages);
-            if (filtered == null) {
-                throw tooLarge(largestBytes);
-            }
-            bytes = filtered.bytesInMemory();
-            if (memory != null) {
-                memory.resize(bytes);
-            }
-            records = filtered.take();
-            count = filtered.count();
-            hasMore = filtered.hasMore();
-            if (whole == null) {
-                keepKeys();
-            }
+        CompletableFuture<Void> run(
+                KeyRange range, RangeFilter filter, long at, Function<ListRequest, ListResult.Page> pages) {
+            Scan scan = new Scan(range, filter, at, pages);
+            return Turns.until(scan::step, executor).whenComplete((done, failure) -> scan.release());
         }
 
-        /** Returns null if the records are too large. */
-        private @Nullable FilteredRecords scan(
-                KeyRange range, RangeFilter filter, long revision, Function<ListRequest, ListResult.Page> pages) {
-            FilteredRecords filtered = new FilteredRecords(filter);
-            long at = revision;
-            for (KeyRange rest = range; rest != null; ) {
+        /** The state of {@link #run} between two pages. One thread at a time. */
+        private final class Scan {
+            private final KeyRange range;
+            private final RangeFilter filter;
+            private final Function<ListRequest, ListResult.Page> pages;
+            private FilteredRecords filtered;
+            private KeyRange rest;
+            private long at;
+            private long storeRevision;
+            private boolean hasDroppedValues;
+
+            /** Covers the records of a small sort while it waits for a thread. */
+            private Pool.@Nullable Reservation waiting;
+
+            Scan(KeyRange range, RangeFilter filter, long at, Function<ListRequest, ListResult.Page> pages) {
+                this.range = range;
+                this.filter = filter;
+                this.pages = pages;
+                this.filtered = new FilteredRecords(filter);
+                this.rest = range;
+                this.at = at;
+            }
+
+            /** Returns whether it has read the last page. */
+            boolean step() {
                 ListResult.Page page = pages.apply(filtered.request(rest, at));
                 filtered.add(page);
                 at = page.revision();
-                rest = page.rest();
-                if (memory == null && filtered.bytesInMemory() > FlowLimits.READ_BYTES) {
+                storeRevision = storeRevision == 0 ? page.newest() : storeRevision;
+                long held = filtered.bytesInMemory();
+                KeyRange next = page.rest();
+                if (!isLarge() && (held > FlowLimits.READ_BYTES || (next != null && !tryCover(held)))) {
                     throw new LargeException();
-                } else if (filtered.bytesInMemory() > largestBytes) {
-                    return null;
+                } else if (held > largestBytes) {
+                    restartWithKeys();
+                    return false;
+                } else if (next != null) {
+                    rest = next;
+                    return false;
+                }
+                finish(this);
+                return true;
+            }
+
+            private boolean tryCover(long held) {
+                if (waiting == null && held > FlowLimits.REQUEST_BYTES) {
+                    waiting = pool.new Account().tryReserve(FlowLimits.READ_BYTES);
+                    return waiting != null;
+                }
+                return true;
+            }
+
+            private void restartWithKeys() {
+                if (hasDroppedValues || filter.keysOnly() || filter.target() == RangeFilter.Target.VALUE) {
+                    throw tooLarge(largestBytes);
+                }
+                hasDroppedValues = true;
+                filtered = new FilteredRecords(filter.withKeysOnly());
+                rest = range;
+            }
+
+            void release() {
+                if (waiting != null) {
+                    waiting.close();
                 }
             }
-            return filtered;
+        }
+
+        private synchronized void finish(Scan scan) {
+            bytes = scan.filtered.bytesInMemory();
+            if (memory != null) {
+                memory.resize(bytes);
+            }
+            records = scan.filtered.take();
+            count = scan.filtered.count();
+            hasMore = scan.filtered.hasMore();
+            revision = scan.at;
+            newest = scan.storeRevision;
+            if (scan.hasDroppedValues) {
+                keepKeys();
+            }
         }
 
         /** Counts a result that is still open after the read, unless it is so small that the request's own reservation covers it. */
@@ -244,6 +293,16 @@ final class Sorts {
         /** How many records the range has. */
         synchronized long count() {
             return count;
+        }
+
+        /** The revision that was read. */
+        synchronized long revision() {
+            return revision;
+        }
+
+        /** The store's revision when the read began. */
+        synchronized long newest() {
+            return newest;
         }
 
         /** Whether the limit has left out records. */

@@ -122,12 +122,12 @@ public final class StoreAccess {
         });
     }
 
-    /** Runs a read of records once the store is fresh enough. The read has a deadline of its own. */
-    <T> CompletableFuture<T> whenFresh(
-            ReadOptions options, Executor thread, Executor reader, Function<LargeReads, CompletableFuture<T>> read) {
+    /** Begins a read of records once the store is fresh enough. The read has a deadline of its own. */
+    <T> CompletableFuture<T> beginWhenFresh(
+            ReadOptions options, Executor thread, Executor reader, Supplier<CompletableFuture<T>> read) {
         return afterBarrier(options, thread, reader, deadline -> {
             requireNoMigration(options.consistency());
-            return read.apply(large);
+            return read.get();
         });
     }
 

@@ -70,6 +70,7 @@ final class LongRange implements RangeResult {
     /**
      * Reads all of a short result, or the beginning of a long one. A large sort counts as long. A short result is read
      * again if its response has to wait, and the sort would then lose the response's turn while it waits for its own.
+     * A range also counts as long if a page of the store yields little, so that its search takes turns with others.
      */
     static RangeResult read(RangeReader reader, Context context) {
         LongRange range = new LongRange(context, reader);
@@ -86,6 +87,9 @@ final class LongRange implements RangeResult {
             }
             range.first.add(part);
             bytes += part.bytes();
+            if (part.bytes() < FlowLimits.PART_BYTES && (part.records().isEmpty() || !reader.isAtLimit())) {
+                break;
+            }
         }
         return range;
     }
@@ -132,7 +136,21 @@ final class LongRange implements RangeResult {
     /** Sends each part as a message of its own. */
     @Override
     public Response inMessages() {
-        return EtcdMethods.overGrpc(withoutLength(part -> of(part).inStream()), context.executor());
+        return EtcdMethods.overGrpc(withoutLength(this::inStream), context.executor());
+    }
+
+    /**
+     * Kubernetes takes a message without records that says that there are more for an error. So the record that reaches
+     * the limit waits for the last message.
+     */
+    private byte[] inStream(Part part) {
+        List<Found> records = part.records();
+        if (part.isLast()) {
+            boolean isOneLeft = records.isEmpty() && reader.isAtLimit();
+            return new RangePart(isOneLeft ? List.of(reader.lastRecord()) : records, end()).inStream();
+        }
+        List<Found> sent = reader.isAtLimit() ? records.subList(0, records.size() - 1) : records;
+        return sent.isEmpty() ? new byte[0] : new RangePart(sent, null).inStream();
     }
 
     /** Sends the range as one JSON object, with the header after the records. */
@@ -147,6 +165,9 @@ final class LongRange implements RangeResult {
 
     private byte[] json(Part part) {
         RangeResponse message = of(part).message();
+        if (part.isFirst() && part.isLast()) {
+            return (GatewayJson.text(message) + "\n").getBytes(StandardCharsets.UTF_8);
+        }
         String records = message.getKvsList().stream().map(GatewayJson::text).collect(Collectors.joining(","));
         String separator = part.isFirst() ? "{\"kvs\":[" : records.isEmpty() ? "" : ",";
         String suffix = part.isLast()
@@ -207,11 +228,12 @@ final class LongRange implements RangeResult {
             if (next == null) {
                 reader.goTo(position);
                 Part part = reader.next(FlowLimits.PART_BYTES);
-                next = new Encoded<>(encoding.apply(part), part.after());
+                boolean isEmpty = part.records().isEmpty() && !part.isLast();
+                next = new Encoded<>(isEmpty ? new byte[0] : encoding.apply(part), part.after());
             }
             before = position;
             position = next.nextPosition();
-            return before.isStart() ? beginning.apply(next.bytes()) : next.bytes();
+            return before.isStart() && !position.isStart() ? beginning.apply(next.bytes()) : next.bytes();
         }
 
         private @Nullable Encoded<Position> nextKept() {

@@ -47,7 +47,7 @@ public sealed interface Body {
     interface Parts extends AutoCloseable {
 
         /**
-         * Returns the next part, or null after the last one.
+         * Returns the next part, or null after the last one. A part is empty if some work has yielded nothing yet.
          *
          * @throws RuntimeException to abort the response, which the client notices
          */

@@ -260,6 +260,7 @@ final class StoreReads {
             }
             if (page.rest() != null) {
                 ranges.addFirst(page.rest());
+                break; // the page is full, or has taken a turn's work
             }
         }
         ChangeSet found = records.isEmpty() ? null : new ChangeSet(records, false);
