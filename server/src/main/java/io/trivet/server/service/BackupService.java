@@ -1,6 +1,5 @@
 package io.trivet.server.service;
 
-import io.trivet.server.concurrent.Deadline;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
@@ -92,21 +91,21 @@ public final class BackupService implements AutoCloseable {
     /**
      * Starts a backup.
      *
-     * @param consistency whether it holds every write acknowledged before this call, or what this node has. A stale
-     *     backup does not update the metrics, so the alert still fires when there is no good one
-     * @param timeout for the read barrier only, not for the checkpoint and its digests
+     * @param options whether it holds every write acknowledged before this call, or what this node has. A stale
+     *     backup does not update the metrics, so the alert still fires when there is no good one. The timeouts are for the
+     *     read barrier only, not for the checkpoint and its digests
      * @return the backup, ready to be written, which the caller must close; or fails with {@link FailureException}
      */
-    public CompletableFuture<Backup> begin(Consistency consistency, Duration timeout) {
+    public CompletableFuture<Backup> begin(ReadOptions options) {
         if (!inProgress.compareAndSet(false, true)) {
             return CompletableFuture.failedFuture(
                     new FailureException(new Failure.Busy("backup_running", "a backup of this node is under way")));
         }
         long begun = scheduler.nanoTime();
-        boolean isStale = consistency == Consistency.STALE;
+        boolean isStale = options.consistency() == Consistency.STALE;
         CompletableFuture<?> barrier = isStale
                 ? CompletableFuture.completedFuture(null)
-                : log.readBarrier(Deadline.after(timeout, scheduler), Runnable::run);
+                : log.readBarrier(options.deadline(scheduler), Runnable::run);
         return barrier.thenApplyAsync(fresh -> checkpoint(begun, isStale), thread)
                 .handle((backup, failure) -> {
                     if (failure == null) {

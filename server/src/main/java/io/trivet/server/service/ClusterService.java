@@ -1,6 +1,7 @@
 package io.trivet.server.service;
 
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.config.NodeConfig;
 import io.trivet.server.config.NodeConfig.Member;
@@ -233,9 +234,11 @@ public final class ClusterService {
      * Starts a check in which every member reads its files and compares its replica. Completes with the check's log
      * index once it has started.
      */
-    public CompletableFuture<Long> check(Duration timeout) {
+    public CompletableFuture<Long> check(Duration timeout, QueueTimeout queueTimeout) {
         return onWorker(log.propose(
-                        new Write(new Command.Check(true)), Deadline.after(timeout, scheduler), Runnable::run))
+                        new Write(new Command.Check(true)),
+                        Deadline.after(timeout, queueTimeout, scheduler),
+                        Runnable::run))
                 .thenApply(outcome -> ((Outcome.Checked) outcome).index());
     }
 

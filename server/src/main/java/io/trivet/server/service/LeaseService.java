@@ -29,7 +29,8 @@ public final class LeaseService {
 
     /** Reads a lease; completes with null when there is none with this id. */
     public CompletableFuture<@Nullable Lease> lease(long id, Duration timeout, Executor thread) {
-        return readLinearizably(timeout, thread, view -> view.lease(id));
+        return access.whenFresh(
+                ReadOptions.linearizable(timeout), thread, workers, () -> access.view(view -> view.lease(id)));
     }
 
     /**
@@ -51,17 +52,14 @@ public final class LeaseService {
     }
 
     /** Checks whether each key of a lease lies in one of the ranges. */
-    public CompletableFuture<Boolean> areKeysWithin(long id, List<KeyRange> ranges, Duration timeout, Executor thread) {
-        return readLinearizably(timeout, thread, view -> view.areKeysOfLeaseWithin(id, ranges));
+    public CompletableFuture<Boolean> areKeysWithin(
+            long id, List<KeyRange> ranges, ReadOptions options, Executor thread) {
+        return check(view -> view.areKeysOfLeaseWithin(id, ranges), options, thread);
     }
 
     /** Checks a rule about leases. The rule may block. */
     public CompletableFuture<Boolean> check(Predicate<StoreView> rule, ReadOptions options, Executor thread) {
         return access.whenFresh(options, thread, workers, () -> access.view(rule::test));
-    }
-
-    private <T> CompletableFuture<T> readLinearizably(Duration timeout, Executor thread, Function<StoreView, T> read) {
-        return access.whenFresh(ReadOptions.linearizable(timeout), thread, workers, () -> access.view(read));
     }
 
     /** The store's revision. */

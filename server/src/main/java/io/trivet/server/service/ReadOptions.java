@@ -61,8 +61,13 @@ public record ReadOptions(
         return Deadline.after(timeout, queueTimeout, scheduler);
     }
 
-    /** Options for a linearizable read of the newest state. */
+    /** Options for a linearizable read of the newest state, which waits no longer in a queue than for the cluster. */
     public static ReadOptions linearizable(Duration timeout) {
-        return new ReadOptions(Consistency.LINEARIZABLE, null, 0, 0, timeout);
+        return linearizable(timeout, QueueTimeout.of(timeout));
+    }
+
+    /** Options for a linearizable read of the newest state. */
+    public static ReadOptions linearizable(Duration timeout, QueueTimeout queueTimeout) {
+        return new ReadOptions(Consistency.LINEARIZABLE, null, 0, 0, timeout, queueTimeout);
     }
 }

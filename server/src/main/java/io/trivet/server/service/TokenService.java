@@ -1,5 +1,6 @@
 package io.trivet.server.service;
 
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.statemachine.Store;
 import io.trivet.statemachine.accounts.Accounts;
 import io.trivet.statemachine.accounts.Token;
@@ -18,6 +19,9 @@ import java.util.concurrent.Executor;
  * blocks.
  */
 public final class TokenService {
+    /** How long the check of a client's credentials may wait in a queue. It precedes the request's own timeouts. */
+    private static final QueueTimeout CHECK_QUEUE = QueueTimeout.of(Duration.ofMinutes(1));
+
     private final StoreAccess access;
     private final WriteService writes;
     private final Store store;
@@ -48,9 +52,13 @@ public final class TokenService {
         return staleness != null && staleness.compareTo(maxStale) <= 0;
     }
 
-    /** Reads all accounts linearizably. */
+    /** Reads all accounts linearizably, to check a client's credentials. */
     public CompletableFuture<Accounts> latest(Duration timeout, Executor thread) {
-        ReadOptions options = ReadOptions.linearizable(timeout);
+        return latest(ReadOptions.linearizable(timeout, CHECK_QUEUE), thread);
+    }
+
+    /** Reads all accounts. */
+    public CompletableFuture<Accounts> latest(ReadOptions options, Executor thread) {
         return access.whenFresh(options, thread, thread, store::accounts);
     }
 
@@ -59,7 +67,9 @@ public final class TokenService {
         return writes.write(
                 new Write(new Command.ChangeAccounts(all.revision(), change), TokenVersion.ROOT, null, null),
                 timeout,
-                thread);
+                CHECK_QUEUE,
+                thread,
+                WriteService.ResponseMemory.NONE);
     }
 
     /** See {@link Token#remainingMillis}. */

@@ -45,7 +45,7 @@ public final class WriteService {
      * @param count counts a result that is longer than its reservation, or has none
      */
     public record ResponseMemory(LongFunction<CompletableFuture<Boolean>> reserve, LongConsumer count) {
-        private static final ResponseMemory NONE =
+        public static final ResponseMemory NONE =
                 new ResponseMemory(bytes -> CompletableFuture.completedFuture(true), bytes -> {});
     }
 

@@ -1,13 +1,16 @@
 package io.trivet.server.http.access;
 
+import com.google.common.collect.Comparators;
 import io.trivet.server.auth.Authorization;
 import io.trivet.server.concurrent.Deadline;
+import io.trivet.server.concurrent.QueueTimeout;
 import io.trivet.server.concurrent.Scheduler;
 import io.trivet.server.concurrent.Threads;
 import io.trivet.server.failure.Failure;
 import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Request;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.TokenService;
 import io.trivet.server.service.WriteService;
 import io.trivet.statemachine.accounts.Accounts;
@@ -52,7 +55,8 @@ public final class AccountWrites {
      * @param decision returns the change, or null when there is nothing to do; throws if the request is invalid
      */
     public CompletableFuture<Void> change(Request request, Function<Accounts, @Nullable AccountChange> decision) {
-        Deadline deadline = Deadline.after(request.timeout(), scheduler);
+        Deadline deadline = Deadline.after(request.timeout(), request.queueTimeout(), scheduler)
+                .latest();
         if (!permits.tryAcquire()) {
             throw FailureException.unavailable(
                     Failure.Cause.OVERLOADED, "too many changes of users and roles wait on this node");
@@ -81,18 +85,21 @@ public final class AccountWrites {
             throw late();
         }
         Duration left = Duration.ofMillis(Math.max(1, deadline.remainingMillis()));
-        return tokens.latest(left, request.executor()).thenCompose(all -> {
-            AccountChange change = decision.apply(all);
-            if (change == null) {
-                return DONE;
-            }
-            Authorization authorization = request.authorization();
-            Write write =
-                    new Write(new Command.ChangeAccounts(all.revision(), change), authorization.token(), null, null);
-            authorization.require(write);
-            return writes.write(write, left, request.executor())
-                    .thenCompose(outcome -> isLate(outcome) ? change(request, decision, deadline) : DONE);
-        });
+        Duration timeout = Comparators.min(request.timeout(), left);
+        QueueTimeout queue = new QueueTimeout(left, request.queueTimeout().hasLeft());
+        return tokens.latest(ReadOptions.linearizable(timeout, queue), request.executor())
+                .thenCompose(all -> {
+                    AccountChange change = decision.apply(all);
+                    if (change == null) {
+                        return DONE;
+                    }
+                    Authorization authorization = request.authorization();
+                    Write write = new Write(
+                            new Command.ChangeAccounts(all.revision(), change), authorization.token(), null, null);
+                    authorization.require(write);
+                    return writes.write(write, timeout, queue, request.executor(), WriteService.ResponseMemory.NONE)
+                            .thenCompose(outcome -> isLate(outcome) ? change(request, decision, deadline) : DONE);
+                });
     }
 
     /** Whether another change came first. */

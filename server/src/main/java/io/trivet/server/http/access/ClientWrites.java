@@ -133,7 +133,7 @@ public final class ClientWrites {
             return ALLOWED;
         }
         List<KeyRange> readable = authorization.keys(Access.READ);
-        return leases.areKeysWithin(lease, readable, request.timeout(), request.executor())
+        return leases.areKeysWithin(lease, readable, request.linearizable(), request.executor())
                 .thenAccept(within -> {
                     if (!within) {
                         throw authorization.mayNotReadLease();

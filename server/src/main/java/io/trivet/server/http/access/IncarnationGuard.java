@@ -7,7 +7,6 @@ import io.trivet.server.failure.FailureException;
 import io.trivet.server.http.message.Endpoint;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
-import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.StoreAccess;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HttpString;
@@ -55,8 +54,7 @@ public final class IncarnationGuard {
         if (named == null || continued.contains(named)) {
             return endpoint.handle(request);
         }
-        return access.whenFresh(
-                        ReadOptions.linearizable(request.timeout()), request.executor(), Runnable::run, () -> own)
+        return access.whenFresh(request.linearizable(), request.executor(), Runnable::run, () -> own)
                 .thenApply(confirmed -> {
                     throw new FailureException(new Failure.Compacted(
                             0,

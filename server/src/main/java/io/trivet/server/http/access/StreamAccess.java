@@ -49,7 +49,7 @@ public final class StreamAccess {
             if (!mayBeBehind && (!wasChangedMeanwhile || deadline.hasPassed())) {
                 return CompletableFuture.failedFuture(failure);
             }
-            return tokens.latest(stream.timeout(), stream.executor())
+            return tokens.latest(stream.linearizable(), stream.executor())
                     .thenComposeAsync(all -> attempt(stream, action, deadline, false), stream.executor());
         });
     }

@@ -121,7 +121,7 @@ public final class TokenHandler {
     public CompletableFuture<Response> get(Request request) {
         requireOn();
         String id = request.keyText();
-        return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
+        return tokens.latest(request.linearizable(), request.executor()).thenApply(all -> {
             Token token = all.tokens().get(id);
             if (token == null) {
                 throw ErrorResponses.tokenNotFound();
@@ -132,7 +132,7 @@ public final class TokenHandler {
 
     public CompletableFuture<Response> list(Request request) {
         requireOn();
-        return tokens.latest(request.timeout(), request.executor())
+        return tokens.latest(request.linearizable(), request.executor())
                 .thenApply(all -> response(Pieces.concat(
                         Pieces.of("{\"tokens\":["),
                         Pieces.list(Iterables.transform(all.tokens().values(), token -> json(all, token))),

@@ -161,7 +161,7 @@ final class KvCalls {
     private CompletableFuture<Message> compact(Request request, CompactionRequest message) {
         long revision = message.getRevision();
         request.authorization().require(Access.WRITE, KeyRange.ALL);
-        ReadOptions options = ReadOptions.linearizable(request.timeout());
+        ReadOptions options = request.linearizable();
         return access.whenFresh(options, request.executor(), request.executor(), () -> {
                     if (revision <= CompactedRevision.byClients(lists)) {
                         throw EtcdErrors.COMPACTED.exception();

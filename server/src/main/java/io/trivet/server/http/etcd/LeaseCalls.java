@@ -160,7 +160,7 @@ final class LeaseCalls {
 
     private CompletableFuture<PagedMessage> timeToLive(Request request, LeaseTimeToLiveRequest message) {
         long id = message.getID();
-        ReadOptions options = ReadOptions.linearizable(request.timeout());
+        ReadOptions options = request.linearizable();
         return writes.requireReadOfLease(request, id)
                 .thenCompose(allowed -> leases.read(options, request.executor(), view -> {
                     requireNoMigration(request);

@@ -150,7 +150,7 @@ final class RoleCalls {
 
     /** Returns a role. Users may read their own roles. */
     private CompletableFuture<PagedMessage> get(Request request, AuthRoleGetRequest message) {
-        return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
+        return tokens.latest(request.linearizable(), request.executor()).thenApply(all -> {
             Token caller = all.tokens().get(request.authorization().caller().token());
             request.authorization()
                     .requireAdminOr(caller != null
@@ -168,7 +168,7 @@ final class RoleCalls {
     }
 
     private CompletableFuture<PagedMessage> list(Request request, AuthRoleListRequest message) {
-        return tokens.latest(request.timeout(), request.executor())
+        return tokens.latest(request.linearizable(), request.executor())
                 .thenApply(all -> PagedMessage.of(
                         AuthRoleListResponse.newBuilder()
                                 .setHeader(headers.now())

@@ -91,7 +91,7 @@ final class UserCalls {
         }
         String password = message.getOptions().getNoPassword() ? "" : message.getPassword();
         request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
-        return tokens.latest(request.timeout(), request.executor())
+        return tokens.latest(request.linearizable(), request.executor())
                 .thenCompose(all -> {
                     requireNew(all, name); // before the slow hashes, as scripts add their users at each start
                     return passwords.user(Secrets.newId(), name, password, address(request));
@@ -119,7 +119,7 @@ final class UserCalls {
     private CompletableFuture<Message> changePassword(Request request, AuthUserChangePasswordRequest message) {
         String name = message.getName();
         request.setSubjects(() -> List.of(AuditSubject.ofAccount("user", name)));
-        return tokens.latest(request.timeout(), request.executor())
+        return tokens.latest(request.linearizable(), request.executor())
                 .thenCompose(all -> passwords.user(user(all, name).id(), name, message.getPassword(), address(request)))
                 .thenComposeAsync(
                         made -> change(
@@ -135,7 +135,7 @@ final class UserCalls {
 
     /** Returns a user's roles. Users may read their own. */
     private CompletableFuture<PagedMessage> get(Request request, AuthUserGetRequest message) {
-        return tokens.latest(request.timeout(), request.executor()).thenApply(all -> {
+        return tokens.latest(request.linearizable(), request.executor()).thenApply(all -> {
             Token user = all.user(message.getName());
             String caller = request.authorization().caller().token();
             request.authorization().requireAdminOr(user != null && user.id().equals(caller));
@@ -148,7 +148,7 @@ final class UserCalls {
     }
 
     private CompletableFuture<PagedMessage> list(Request request, AuthUserListRequest message) {
-        return tokens.latest(request.timeout(), request.executor())
+        return tokens.latest(request.linearizable(), request.executor())
                 .thenApply(all -> PagedMessage.of(
                         AuthUserListResponse.newBuilder()
                                 .setHeader(headers.now())

@@ -240,6 +240,11 @@ public final class Request {
         return new ReadOptions(consistency, null, 0, revision, timeout(), queueTimeout());
     }
 
+    /** Options for a linearizable read of the newest state, with the request's timeouts. */
+    public ReadOptions linearizable() {
+        return readOptions(Consistency.LINEARIZABLE, 0);
+    }
+
     /** Parses the parameter {@code timeout}. */
     public static Duration timeout(String text, Limits limits) {
         return duration("timeout", text, MIN_TIMEOUT, limits.maxTimeout());

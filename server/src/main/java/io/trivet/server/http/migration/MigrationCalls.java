@@ -23,7 +23,6 @@ import io.trivet.server.http.message.AuditSubject;
 import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.PartLimit;
 import io.trivet.server.http.message.Request;
-import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.StoreView;
@@ -82,10 +81,7 @@ public final class MigrationCalls {
                 migration.read("Status"),
                 MigrationStatusRequest.getDefaultInstance(),
                 (request, message) -> access.whenFresh(
-                        ReadOptions.linearizable(request.timeout()),
-                        request.executor(),
-                        readers,
-                        () -> access.view(this::status)));
+                        request.linearizable(), request.executor(), readers, () -> access.view(this::status)));
         int stepBytes = Math.max(MAX_STEP_BYTES, limits.maxValueBytes()) + REST;
         EtcdService steps = migration.withMaxBytes(stepBytes).withParts(PartLimit.of(MAX_STEP_BYTES / RECORD_BYTES));
         methods.add(steps.write("Step"), MigrationRequest.getDefaultInstance(), this::step);

@@ -24,7 +24,6 @@ import io.trivet.server.http.response.BackupResponse;
 import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.BackupService.Backup;
-import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.TokenService;
 import io.trivet.statemachine.accounts.Accounts;
 import java.io.BufferedOutputStream;
@@ -77,7 +76,7 @@ public final class SnapshotCall {
     private CompletableFuture<Response> snapshot(
             Request request, String mediaType, Function<Message, byte[]> encoding) {
         Authorization authorization = request.authorization();
-        return backups.begin(Consistency.LINEARIZABLE, request.timeout())
+        return backups.begin(request.linearizable())
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Failure.causeOf(failure) == Failure.Cause.NO_LEADER ? NO_LEADER.exception() : failure))
                 .thenApply(backup -> BackupResponse.allowed(backup, authorization))

@@ -113,7 +113,7 @@ public final class ClusterHandler {
     }
 
     public CompletableFuture<Response> check(Request request) {
-        return cluster.check(request.timeout())
+        return cluster.check(request.timeout(), request.queueTimeout())
                 .thenApply(index -> Response.json(202, Map.of(), Json.object().put("index", index)));
     }
 

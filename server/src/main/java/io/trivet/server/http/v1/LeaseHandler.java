@@ -17,7 +17,6 @@ import io.trivet.server.http.message.Response;
 import io.trivet.server.service.LeaseService;
 import io.trivet.server.service.LeaseView;
 import io.trivet.server.service.ListService;
-import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.statemachine.command.Command;
@@ -150,7 +149,7 @@ public final class LeaseHandler {
     }
 
     private CompletableFuture<Response> read(Request request, Function<LeaseView, Pieces> content) {
-        return leases.read(ReadOptions.linearizable(request.timeout()), request.executor(), view -> {
+        return leases.read(request.linearizable(), request.executor(), view -> {
             access.requireNoMigration(Consistency.LINEARIZABLE);
             Map<String, String> headers = Map.of("Kv-Revision", String.valueOf(leases.revision()));
             return content.apply(view).inJson(headers, lists.parts(), view::close);

@@ -8,6 +8,7 @@ import io.trivet.server.http.response.BackupResponse;
 import io.trivet.server.http.response.ResponseLimits;
 import io.trivet.server.service.BackupService;
 import io.trivet.server.service.BackupService.Backup;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.ReadOptions.Consistency;
 import io.trivet.statemachine.checkpoint.CheckpointManifest;
 import java.util.Map;
@@ -24,11 +25,11 @@ public final class SnapshotHandler {
     }
 
     public CompletableFuture<Response> get(Request request) {
-        Consistency consistency = request.readOptions().consistency();
+        ReadOptions options = request.readOptions();
         Authorization authorization = request.authorization();
-        return backups.begin(consistency, request.timeout())
-                .thenApply(
-                        backup -> response(BackupResponse.allowed(backup, authorization), consistency, authorization));
+        return backups.begin(options)
+                .thenApply(backup ->
+                        response(BackupResponse.allowed(backup, authorization), options.consistency(), authorization));
     }
 
     private Response response(Backup backup, Consistency consistency, Authorization authorization) {

@@ -81,7 +81,7 @@ public final class WatchHandler {
         boolean beginsWithId = !lines && asked.start() == Start.AT;
         Watcher watcher =
                 new Watcher(request.authorization()::isCurrent, request.ownsConnection(), request.lastingMemory());
-        CompletableFuture<Watch> opened = watches.open(asked, watcher, request.timeout(), request.executor());
+        CompletableFuture<Watch> opened = watches.open(asked, watcher, request.linearizable(), request.executor());
         return request.countUntilDone(asked.keys().watchBytes(), opened)
                 .thenApply(watch -> new Response(
                         200,

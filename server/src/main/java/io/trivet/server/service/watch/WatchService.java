@@ -84,11 +84,12 @@ public final class WatchService implements AutoCloseable {
     /**
      * Opens a watch at a revision that includes every write acknowledged before the call.
      *
+     * @param options those of a linearizable read
      * @return the watch, which the caller must close; or fails with {@link FailureException}
      */
-    public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, Duration timeout, Executor thread) {
+    public CompletableFuture<Watch> open(WatchRequest request, Watcher watcher, ReadOptions options, Executor thread) {
         // The revision is read on the thread that confirms it: a write that the client sends meanwhile comes after it.
-        return access.whenFresh(ReadOptions.linearizable(timeout), thread, Runnable::run, () -> {
+        return access.whenFresh(options, thread, Runnable::run, () -> {
                     if (request.withState()) {
                         access.requireNoMigration(ReadOptions.Consistency.LINEARIZABLE);
                     }

@@ -15,6 +15,7 @@ import io.trivet.server.flow.Quota;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.raft.storage.FatalErrorHandler;
 import io.trivet.server.service.AppliedLog;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.StoreAccess;
 import io.trivet.server.service.watch.Watch.Message;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -145,7 +146,7 @@ class WatchServiceTest {
         return service.open(
                         request,
                         new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
-                        Duration.ofSeconds(9),
+                        ReadOptions.linearizable(Duration.ofSeconds(9)),
                         Runnable::run)
                 .join();
     }
@@ -212,7 +213,7 @@ class WatchServiceTest {
         try (Watch watch = service.open(
                         request,
                         new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
-                        Duration.ofSeconds(9),
+                        ReadOptions.linearizable(Duration.ofSeconds(9)),
                         Runnable::run)
                 .join()) {
             assertNull(watch.poll(ready::release));
@@ -275,7 +276,7 @@ class WatchServiceTest {
         try (Watch watch = service.open(
                         request,
                         new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
-                        Duration.ofSeconds(9),
+                        ReadOptions.linearizable(Duration.ofSeconds(9)),
                         Runnable::run)
                 .join()) {
             for (boolean ended = false; !ended; ready.acquire(ended ? 0 : 1)) {
