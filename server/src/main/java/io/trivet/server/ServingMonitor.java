@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ServingMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServingMonitor.class);
-    private static final Duration INTERVAL = Duration.ofMillis(50);
+
+    /** Short, as the node is not ready until a check has found that it can serve. */
+    private static final Duration INTERVAL = Duration.ofMillis(10);
+
     private static final long PARTITION_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Scheduler scheduler;

@@ -2,6 +2,8 @@ package io.trivet.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.server.http.HttpServer;
+import io.trivet.server.memory.NodeInsides;
 import io.trivet.testing.FreePorts;
 import io.trivet.testing.Poll;
 import java.net.InetAddress;
@@ -53,6 +55,22 @@ class ProbesTest {
                     "/readyz?exclude=data_corruption",
                     "/readyz/linearizable_read")) {
                 assertEquals(503, cluster.ask(0, "GET", target, "").status(), target);
+            }
+        }
+    }
+
+    @Test
+    void when_grpcClientsAreSentAway_then_theNodeIsNotReady() throws Exception {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            HttpServer http = new NodeInsides(cluster.node(0)).http();
+            for (boolean servesGrpc : List.of(false, true)) {
+                http.serveGrpc(servesGrpc);
+                for (String target : List.of("/readyz", "/health")) {
+                    assertEquals(
+                            servesGrpc ? 200 : 503,
+                            cluster.ask(0, "GET", target, "").status(),
+                            target);
+                }
             }
         }
     }

@@ -99,7 +99,7 @@ class ServingMonitorTest implements ClusterContact {
     void when_noMemberHasALeader_then_thatIsCheckedOnceASecond() {
         monitor.start();
         staleness = Duration.ZERO;
-        scheduler.advance(Duration.ofMillis(50));
+        scheduler.advance(Duration.ofMillis(10));
         staleness = LONG;
         scheduler.advance(PATIENCE);
         scheduler.advance(Duration.ofSeconds(10));
@@ -109,12 +109,12 @@ class ServingMonitorTest implements ClusterContact {
 
     @Test
     void when_aReadWasConfirmed_then_theNextCheckIsWhenItWouldBeOld() {
-        assertEquals(Duration.ofMillis(50), check(null));
+        assertEquals(Duration.ofMillis(10), check(null));
         assertEquals(PATIENCE, check(Duration.ZERO));
         assertEquals(PATIENCE.minusSeconds(1), check(Duration.ofSeconds(1)));
-        assertEquals(Duration.ofMillis(50), check(PATIENCE));
+        assertEquals(Duration.ofMillis(10), check(PATIENCE));
         contact = ContactState.PARTITIONED;
-        assertEquals(Duration.ofMillis(50), check(LONG));
+        assertEquals(Duration.ofMillis(10), check(LONG));
         assertEquals(List.of(true, false), changes);
     }
 }

@@ -44,7 +44,7 @@ final class TestCluster implements AutoCloseable {
         cluster.awaitSettled();
     }
 
-    private Node node(int node) {
+    Node node(int node) {
         return cluster.nodes().get(IDS.get(node));
     }
 

@@ -211,20 +211,21 @@ public final class HttpServer {
     /** Starts to serve the API. */
     public void serve(Services services, MonitorHandler monitor) {
         authenticator.use(services.tokens());
+        Probes serving = Probes.of(services.cluster(), connections::servesGrpc);
         List<Route> routes = new ArrayList<>(
-                Routes.of(services, authenticator, load, scrape, monitor, init, responseLimits, config));
+                Routes.of(services, serving, authenticator, load, scrape, monitor, init, responseLimits, config));
         EtcdMethods etcd = new EtcdMethods(
                 responseLimits,
                 memory.budget(),
                 dispatcher.etcdCalls(),
                 () -> services.cluster().own().leader() != null);
         EtcdApi.addTo(etcd, services, authenticator, config);
-        routes.addAll(Routes.ofEtcd(services, etcd));
+        routes.addAll(Routes.ofEtcd(serving, etcd));
         access.awaitDataOf(services.cluster());
         dispatcher.guardWith(new IncarnationGuard(services));
         dispatcher.countWith(services.access().shortTimeouts());
         serve(routes);
-        probes = Probes.of(services.cluster());
+        probes = serving;
         probeServer.use(probes);
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,21 +32,23 @@ final class Probes {
     /** Null while the node starts. */
     private final @Nullable ClusterService cluster;
 
+    private final BooleanSupplier servesGrpc;
     private final Supplier<String> waitsFor;
 
     private record Check(String name, Supplier<Health> health) {}
 
-    private Probes(@Nullable ClusterService cluster, Supplier<String> waitsFor) {
+    private Probes(@Nullable ClusterService cluster, BooleanSupplier servesGrpc, Supplier<String> waitsFor) {
         this.cluster = cluster;
+        this.servesGrpc = servesGrpc;
         this.waitsFor = waitsFor;
     }
 
-    static Probes of(ClusterService cluster) {
-        return new Probes(cluster, () -> "");
+    static Probes of(ClusterService cluster, BooleanSupplier servesGrpc) {
+        return new Probes(cluster, servesGrpc, () -> "");
     }
 
     static Probes whileStarting(Supplier<String> waitsFor) {
-        return new Probes(null, waitsFor);
+        return new Probes(null, () -> false, waitsFor);
     }
 
     /** A node that can respond is alive: when its store or log fails, it exits. */
@@ -56,8 +59,15 @@ final class Probes {
     private List<Check> readiness() {
         return List.of(
                 new Check(LOCAL_READ, () -> health(ClusterService::localReadiness)),
-                new Check("linearizable_read", () -> health(ClusterService::readiness)),
+                new Check("linearizable_read", () -> health(this::servesBothApis)),
                 new Check("data_corruption", () -> health(ClusterService::integrity)));
+    }
+
+    private Health servesBothApis(ClusterService serving) {
+        Health reads = serving.readiness();
+        return reads.ok() && !servesGrpc.getAsBoolean()
+                ? new Health(false, "not ready: gRPC is not served now")
+                : reads;
     }
 
     /** The result of {@code /readyz}. */
@@ -128,7 +138,7 @@ final class Probes {
      */
     private CompletableFuture<Response> health(Request request) {
         boolean isLocal = "true".equalsIgnoreCase(request.parameters().text(SERIALIZABLE));
-        Health own = health(isLocal ? ClusterService::localReadiness : ClusterService::readiness);
+        Health own = health(isLocal ? ClusterService::localReadiness : this::servesBothApis);
         if (cluster != null && !cluster.integrity().ok() && !isExcluded(request, "CORRUPT")) {
             return CompletableFuture.completedFuture(json(new Health(false, "ALARM CORRUPT")));
         } else if (cluster == null || !own.ok() || isExcluded(request, "NOSPACE")) {

@@ -125,6 +125,7 @@ final class Routes {
 
     static List<Route> of(
             Services services,
+            Probes probes,
             Authenticator authenticator,
             RequestLoad load,
             MetricsHandler metrics,
@@ -233,13 +234,12 @@ final class Routes {
                 read(DESCRIPTION, Rule.OPEN, request -> description),
                 PAGE,
                 PAGE_FILE);
-        return Stream.concat(calls.stream(), Probes.of(services.cluster()).routes().stream())
-                .toList();
+        return Stream.concat(calls.stream(), probes.routes().stream()).toList();
     }
 
     /** The routes of etcd's API, which has its own description. */
-    static List<Route> ofEtcd(Services services, EtcdMethods methods) {
-        List<Route> routes = new ArrayList<>(Probes.of(services.cluster()).routesOfEtcd());
+    static List<Route> ofEtcd(Probes probes, EtcdMethods methods) {
+        List<Route> routes = new ArrayList<>(probes.routesOfEtcd());
         routes.add(read("/version", Rule.OPEN, VersionCalls::version));
         methods.all().forEach(method -> routes.add(route(method)));
         return routes;

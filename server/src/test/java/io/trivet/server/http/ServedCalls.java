@@ -56,6 +56,7 @@ public final class ServedCalls {
                         null,
                         null,
                         null),
+                Probes.whileStarting(() -> ""),
                 null,
                 new RequestLoad(SystemScheduler.INSTANCE, config),
                 new MetricsHandler(new Metrics(), Runnable::run),

@@ -5,6 +5,7 @@ import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.trivet.server.Node;
 import io.trivet.server.flow.NodeMemory;
+import io.trivet.server.http.HttpServer;
 import io.trivet.server.raft.ReplicatedLog;
 import io.undertow.connector.ByteBufferPool;
 import java.lang.ref.Reference;
@@ -20,7 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The private parts of a running node that tests need. */
-record NodeInsides(Node node) {
+public record NodeInsides(Node node) {
+
+    public HttpServer http() {
+        return field(node, "latest.http");
+    }
 
     NodeMemory memory() {
         return field(node, "latest.http.memory");

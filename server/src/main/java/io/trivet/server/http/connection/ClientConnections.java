@@ -187,6 +187,11 @@ public final class ClientConnections {
         return true;
     }
 
+    /** Whether gRPC clients may use this node for all calls. */
+    public boolean servesGrpc() {
+        return grpc == Grpc.ALL;
+    }
+
     /** Lets gRPC clients use this node from now on, including those that have connected and are waiting. */
     public synchronized void serveGrpc() {
         if (grpc != Grpc.ALL && !isLeaving) {
