@@ -102,6 +102,7 @@ public final class HttpServer {
         NodeConfig.Http http = config.http();
         scrape = new MetricsHandler(metrics, scrapes);
         authenticator = new Authenticator(scheduler, config.auth());
+        authenticator.addMeters(metrics);
         HttpOpenListener opened =
                 new HttpOpenListener(new DefaultByteBufferPool(true, BUFFER_BYTES), options(http, config.limits()));
         metrics.gauge(
