@@ -13,8 +13,8 @@ import io.trivet.statemachine.command.ExpiryTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ final class ExpiringTokens implements AutoCloseable {
     private final Scheduler scheduler;
     private final TimerThread thread;
     private final AtomicLong expired = new AtomicLong();
-    private final Map<String, Use> uses = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Use> uses = new ConcurrentHashMap<>();
     private volatile double firstExpirySeconds = Double.NaN;
 
     /** The use of one token. Requests only set {@link #isNew}; the timer's thread owns the times, which are by {@link Scheduler#nanoTime}. */

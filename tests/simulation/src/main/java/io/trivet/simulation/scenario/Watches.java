@@ -4,6 +4,7 @@ import static io.trivet.simulation.scenario.Requests.bytes;
 import static io.trivet.simulation.scenario.Requests.text;
 
 import io.trivet.server.flow.Quota;
+import io.trivet.server.service.ReadOptions;
 import io.trivet.server.service.watch.Watch;
 import io.trivet.server.service.watch.WatchRequest;
 import io.trivet.server.service.watch.WatchRequest.Start;
@@ -93,7 +94,7 @@ public final class Watches implements Scenario {
                                     .open(
                                             request,
                                             new Watcher(() -> true, false, new Quota(Long.MAX_VALUE)),
-                                            TIMEOUT,
+                                            ReadOptions.linearizable(TIMEOUT),
                                             to.client())
                                     .thenCompose(watch -> new Connection(to, watch, connection).closed))
                     .whenComplete((done, failure) -> {
