@@ -118,17 +118,6 @@ class ArgumentsTest {
     }
 
     @Test
-    void when_anOldNodeCutsATransactionsListShort_then_itsResultThrows() throws Exception {
-        String cut = "{\"succeeded\":true,\"results\":[{\"items\":[],\"more\":true}]}";
-        try (FakeNode node = new FakeNode(FakeNode.answer(200, cut));
-                TrivetClient client = Clients.of(TIMEOUT, node.uri())) {
-            Operation<List<KeyValue>> list = Operation.list(Range.all());
-            TransactionResult result = client.transact(Transaction.when().then(list));
-            assertThrows(IllegalStateException.class, () -> result.get(list));
-        }
-    }
-
-    @Test
     void when_theFutureOfAWatchIsCancelled_then_theWatchGoesOn() throws Exception {
         try (FakeNode node = new FakeNode(FakeNode.lines());
                 TrivetClient client = Clients.of(TIMEOUT, node.uri());

@@ -41,6 +41,7 @@ public record ClusterStatus(
     public ClusterStatus {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(clusterId, "clusterId");
+        Objects.requireNonNull(auth, "auth");
         members = List.copyOf(members);
         alerts = List.copyOf(alerts);
     }

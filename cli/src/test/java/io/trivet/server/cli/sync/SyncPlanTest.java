@@ -2,6 +2,7 @@ package io.trivet.server.cli.sync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.trivet.client.admin.AuthStatus;
 import io.trivet.client.admin.ClusterStatus;
 import io.trivet.client.admin.ClusterStatus.Member;
 import io.trivet.client.admin.Integrity;
@@ -213,7 +214,7 @@ class SyncPlanTest {
                 null,
                 List.of(),
                 null,
-                null);
+                new AuthStatus("none", false, List.of(), List.of()));
     }
 
     private static Member member(NodeConfig.Member pod, char letter) {
