@@ -65,7 +65,7 @@ public final class Endpoints {
             description = {
                 "a node to connect to, with https:// for TLS; may be repeated",
                 "The default is the members in --config, or else the nodes in TRIVET_ENDPOINT (separated by commas or spaces), or else the members in"
-                        + " the file TRIVET_CONFIG, in a package's /etc/trivet/trivet.yaml, or of a running bin/cluster."
+                        + " the file TRIVET_CONFIG, in a package's /etc/trivet/trivet.yaml, or of a checkout's running cluster."
             })
     private List<String> given = List.of();
 
