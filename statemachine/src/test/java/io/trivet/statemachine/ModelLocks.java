@@ -59,10 +59,11 @@ final class ModelLocks {
             return Outcome.Reason.KEY_IS_LOCK;
         }
         long lease = model.leases.lease(lifetime, replaced);
-        boolean isTaken = model.keys.keySet().stream().map(ByteBuffer::array).anyMatch(name -> {
-            KeyRecord record = model.readAt(name, model.revision);
-            return record != null && record.holder() != null && Arrays.equals(key, queueKey(name, lease));
-        });
+        boolean isTaken = lease != 0
+                && model.keys.keySet().stream().map(ByteBuffer::array).anyMatch(name -> {
+                    KeyRecord record = model.readAt(name, model.revision);
+                    return record != null && record.holder() != null && Arrays.equals(key, queueKey(name, lease));
+                });
         return isTaken ? Outcome.Reason.LOCK_OF_OTHER_API : null;
     }
 
