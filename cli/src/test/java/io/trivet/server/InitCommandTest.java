@@ -3,6 +3,7 @@ package io.trivet.server;
 import static io.trivet.server.Run.trivet;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig.Address;
 import io.trivet.server.config.NodeConfig.Member;
 import io.trivet.server.embed.EmbeddedCluster;
@@ -137,6 +138,19 @@ class InitCommandTest {
         awaitReason("n2", "a cluster is formed by all its members");
         start("n1", "n3");
         init.get().succeeds("formed the cluster test");
+    }
+
+    @Test
+    void when_theFirstEndpointIsAnObserver_then_aVoterGetsTheOrder() throws Exception {
+        start("n1", "n2", "n3");
+        cluster.configure("far", List.of("far", "n1", "n2", "n3"), List.of());
+        Path far = cluster.configFile("far");
+        Files.writeString(far, Files.readString(far).replace("{id: 'far',", "{id: 'far', observer: true,"));
+        cluster.start(ConfigLoader.load(far, List.of()));
+        awaitReason("far", "waits for the voters");
+        IDS.forEach(id -> awaitReason(id, "waits for trivet init"));
+
+        at("n1", "init", "--wait=20s", "--endpoint", listener("far")).succeeds("formed the cluster test");
     }
 
     @Test

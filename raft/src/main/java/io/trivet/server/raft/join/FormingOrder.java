@@ -51,6 +51,10 @@ public final class FormingOrder {
         return known;
     }
 
+    public Outcome outcome() {
+        return outcome;
+    }
+
     public Holder holder() {
         Deadline until = expiry;
         if (until != null && !until.hasPassed()) {

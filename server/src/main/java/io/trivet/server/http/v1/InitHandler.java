@@ -1,6 +1,7 @@
 package io.trivet.server.http.v1;
 
 import io.trivet.server.config.NodeConfig;
+import io.trivet.server.http.message.ErrorResponses;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.Request;
 import io.trivet.server.http.message.Response;
@@ -26,10 +27,13 @@ public final class InitHandler {
     }
 
     public CompletableFuture<Response> init(Request request) {
-        Outcome outcome = order.give();
+        Outcome outcome = config.isObserver() ? order.outcome() : order.give();
         if (outcome != Outcome.PENDING) {
             return CompletableFuture.completedFuture(Response.json(
                     Json.object().put("cluster_id", config.clusterId()).put("formed", outcome == Outcome.FORMED)));
+        }
+        if (config.isObserver()) { // the voters need not list it, and it cannot tell whether they followed its order
+            throw ErrorResponses.starting("is an observer; only a voter can form the cluster");
         }
         return CompletableFuture.completedFuture(
                 Response.json(202, Map.of(), Json.object().put("detail", config.nodeId() + " " + waitsFor.get())));
