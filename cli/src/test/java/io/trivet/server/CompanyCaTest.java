@@ -67,7 +67,7 @@ class CompanyCaTest {
     @Test
     void when_theCaIsIntermediate_then_certificatesHaveItsChain_andMembersTrustOnlyIt() throws Exception {
         company(ANY, ANY);
-        run("setup DIR/p a=10.0.0.1").succeeds();
+        assertFalse(run("setup DIR/p a=10.0.0.1").succeeds().out().contains("new CA"));
         renew(" --client me").succeeds();
         assertAccepted("p/a/node.crt", "-purpose sslserver -verify_hostname localhost");
         assertAccepted("p/operator/a.crt", "-purpose sslserver -verify_ip 10.0.0.1");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NodeConfig;
+import io.trivet.statemachine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,7 +200,8 @@ class SetupCommandTest {
         Path config = file("operator/trivet.yaml");
         Files.writeString(
                 config, Files.readString(config).replace("10.0.0.2:8001\"}", "10.0.0.2:8001\", observer: true}"));
-        setup("c=10.0.0.3").succeeds();
+        Disk.deleteTree(file("b"));
+        setup("b=10.0.0.2 c=10.0.0.3").succeeds("'10.0.0.2:8001' --observer\n", "'10.0.0.3:8001'\n");
 
         for (String server : List.of("a", "b", "c")) {
             assertEquals(List.of("b"), List.copyOf(checked(file(server)).observers()), server);

@@ -97,7 +97,7 @@ public final class SetupCommand extends ToolCommand {
     /** Only the nodes know whether the cluster has formed. */
     private void printNextSteps(OperatorDirectory operator, boolean isFirstRun, List<Member> added) {
         print("");
-        print((isFirstRun ? "This is a new cluster, with a new CA and root token. " : "") + "The members of "
+        print((isFirstRun ? "This is a new cluster. " : "") + "The members of "
                 + operator.clusterId() + " are "
                 + String.join(
                         ", ",
@@ -114,7 +114,7 @@ public final class SetupCommand extends ToolCommand {
         }
         for (Member member : added) {
             print("  " + Installation.command("member add " + member.id()) + " --raft '" + member.raft() + "' --http '"
-                    + member.http() + "'");
+                    + member.http() + "'" + (operator.listed().observers().contains(member.id()) ? " --observer" : ""));
         }
     }
 }
