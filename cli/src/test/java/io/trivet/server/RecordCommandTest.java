@@ -201,6 +201,8 @@ class RecordCommandTest {
         run("delete", "shop", "--prefix").fails(2, "write shop/, or 'shop*'");
         run("delete", "shop", "--prefix", "--limit", "5").fails(2, "write shop/, or 'shop*'");
         run("delete", "*", "--prefix").fails(2, "the prefix is empty");
+        assertEquals(out("list", "shop"), out("list", "shop*"));
+        assertTrue(out("export", "shop*").contains("shopping/a"), "a script saves what it will delete");
         assertEquals("{\"deleted\":2}\n", out("delete", "shop*", "--prefix", "--json"));
     }
 

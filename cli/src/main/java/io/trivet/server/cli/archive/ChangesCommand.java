@@ -7,6 +7,7 @@ import io.trivet.server.archive.replay.ChangeLog;
 import io.trivet.server.archive.replay.Points;
 import io.trivet.server.archive.replay.ReplaySession;
 import io.trivet.server.cli.options.TimeConverter;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.http.message.Json;
 import io.trivet.server.http.message.RecordJson;
 import io.trivet.server.text.Text;
@@ -28,7 +29,12 @@ import picocli.CommandLine.Parameters;
             "To extract the moment before a change, subtract 1 from its revision."
         })
 final class ChangesCommand extends ReplayCommand {
-    @Parameters(index = "1", arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            converter = Prefixes.OfRead.class,
+            description = "the key prefix; by default all keys")
     private String prefix = "";
 
     @Mixin

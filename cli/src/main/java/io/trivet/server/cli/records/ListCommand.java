@@ -29,7 +29,11 @@ import picocli.CommandLine.Parameters;
 final class ListCommand extends RecordCommand {
     private static final int PAGE = 1000;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            converter = Prefixes.OfRead.class,
+            description = "the key prefix; by default all keys")
     private String prefix = "";
 
     @ArgGroup

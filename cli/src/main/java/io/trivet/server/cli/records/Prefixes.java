@@ -27,6 +27,14 @@ public final class Prefixes implements ITypeConverter<String> {
         return text;
     }
 
+    /** The notation for a read, which may do without the star. With it, a read must cover the keys that a deletion does. */
+    public static final class OfRead implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            return text.endsWith("*") ? text.substring(0, text.length() - 1) : text;
+        }
+    }
+
     /** Formats a prefix for a terminal. */
     public static String format(String prefix) {
         return prefix.isEmpty() ? "(all keys)" : Text.line(prefix) + (prefix.endsWith("/") ? "" : "*");

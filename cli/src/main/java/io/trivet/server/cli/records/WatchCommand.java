@@ -97,7 +97,8 @@ final class WatchCommand extends RecordCommand {
         } else if (isInitial && from != null) {
             throw misuse("--initial begins with what there is, and --from with what was: use one of them");
         }
-        Range range = isExact || prefix.isEmpty() ? Range.all() : Range.prefix(prefix);
+        String start = new Prefixes.OfRead().convert(prefix);
+        Range range = isExact || start.isEmpty() ? Range.all() : Range.prefix(start);
         try (Watch watch = client.watch(range, this::choose, this::printEvent)) {
             CompletableFuture.anyOf(enough, watch.ended()).get();
             return ExitCode.OK;

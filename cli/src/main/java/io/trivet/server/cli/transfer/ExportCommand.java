@@ -12,6 +12,7 @@ import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.backup.Progress;
 import io.trivet.server.cli.records.KeyValueJson;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.concurrent.Threads;
@@ -41,7 +42,11 @@ public final class ExportCommand extends RecordCommand {
     private static final int PAGE = 1000;
     private static final long PAGE_BYTES = 8 << 20;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            converter = Prefixes.OfRead.class,
+            description = "the key prefix; by default all keys")
     private String prefix = "";
 
     @Option(names = "--revision", paramLabel = "N", description = "read at this revision, unless it has been compacted")

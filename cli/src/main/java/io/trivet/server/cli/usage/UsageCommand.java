@@ -7,6 +7,7 @@ import io.trivet.server.backup.BackupException;
 import io.trivet.server.backup.BackupInput;
 import io.trivet.server.backup.ExtractedBackup;
 import io.trivet.server.cli.options.ProgressLine;
+import io.trivet.server.cli.records.Prefixes;
 import io.trivet.server.cli.records.RecordCommand;
 import io.trivet.server.cli.records.Terminal;
 import io.trivet.server.cli.teams.Quotas;
@@ -36,7 +37,11 @@ import picocli.CommandLine.Parameters;
             "Sizes are those of keys and values, not of files."
         })
 public final class UsageCommand extends RecordCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "the key prefix; by default all keys")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            converter = Prefixes.OfRead.class,
+            description = "the key prefix; by default all keys")
     private String prefix = "";
 
     @Option(
