@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.trivet.statemachine.command.Level;
 import io.trivet.testing.Poll;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -136,6 +137,19 @@ class HttpLockTest {
         assertEquals("lock_held", code(409, send("POST", "/v1/locks/$", "{'ttl':'10m'}")));
         assertEquals("lock_lost", code(409, send("PUT", "/v1/locks/$?token=" + token, "")));
         assertEquals("lock_lost", code(409, send("DELETE", "/v1/locks/$?after=2h&token=" + token, "")));
+    }
+
+    @Test
+    void when_aDelayedReleaseIsRetriedAfterTheLevelHasRisen_then_itIsReplayed(@TempDir Path folder) throws Exception {
+        try (TestNode held = TestNode.ready(folder, "raft.hold_level=true")) {
+            JsonNode lock = json(200, held.send("POST", "/v1/locks/a", "{\"ttl\":\"10m\"}"));
+            String release = "/v1/locks/a?after=1h&token=" + lock.get("token");
+            assertEquals(204, held.status("DELETE", release, "", "Idempotency-Key", "a"));
+
+            held.restartWith();
+            held.awaitLevel(Level.NEWEST);
+            assertEquals(204, held.status("DELETE", release, "", "Idempotency-Key", "a"));
+        }
     }
 
     @Test

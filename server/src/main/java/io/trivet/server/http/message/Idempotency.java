@@ -82,6 +82,9 @@ public final class Idempotency {
 
     /** Digests are stored, so a request keeps its digest in every release. */
     private static Command digested(Command command, Request request) {
+        if (command instanceof Command.RenewLock renew) { // whether it releases depends on the level
+            return new Command.RenewLock(renew.key(), renew.fencingToken(), renew.ttlMillis(), renew.ttl());
+        }
         if (!(command instanceof Command.Transaction transaction) || !transaction.hasRange()) {
             return command;
         }
