@@ -27,6 +27,8 @@ public final class Surplus {
     /** The size of the history's tables, for each byte of its changes. */
     private final double withNotes;
 
+    private int notesRead;
+
     /** The garbage is measured before the files. What is reclaimed meanwhile thus never counts as data. */
     public Surplus(Database database, GarbageCollector collector, View view) {
         this.files = database.files();
@@ -40,6 +42,11 @@ public final class Surplus {
 
     public long garbageBytes() {
         return garbageBytes;
+    }
+
+    /** How many notes of long values the estimates have read so far, which is most of their work. */
+    public int notesRead() {
+        return notesRead;
     }
 
     /**
@@ -94,6 +101,7 @@ public final class Surplus {
                     bytes += SupersededValues.bytes(notes.value());
                     values.put(Keys.notedRevision(notes.key()), bytes);
                     notes.next();
+                    notesRead++;
                 }
                 last = notes.hasRow() ? values.lastKey() : state.revision();
             }

@@ -73,6 +73,9 @@ public final class StorageSpace implements AutoCloseable {
 
     private static final long MAX_IN_LONG_INTERVAL = 8L << 30;
 
+    /** How many notes of the history a check may read on average, only to find again that no copy fits. */
+    private static final int NOTES_PER_CHECK = 2_000;
+
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(1);
 
     /**
@@ -101,6 +104,8 @@ public final class StorageSpace implements AutoCloseable {
     /** The least size of the store since it is full, with what it has yet to flush. Used only by {@link #check}. */
     private long sizeWhenFull = Long.MAX_VALUE;
 
+    private long checks; // used only by check
+    private long nextCheckOfCopy; // used only by check
     private long mergedSoFar; // used only by the reclaimer
     private long flushed; // used only by the reclaimer
     private boolean closed; // guarded by this
@@ -234,6 +239,7 @@ public final class StorageSpace implements AutoCloseable {
 
     /** Checks the disk and the store, and returns the delay until the next check. One thread at a time. */
     public Duration check() {
+        checks++;
         Inodes files = inodes.refresh();
         StoreFigures figures = store.figures();
         long uncounted = store.idempotencyBytes(); // these keys have their own limits, and no client can delete them
@@ -338,7 +344,7 @@ public final class StorageSpace implements AutoCloseable {
     private Outlook outlook(Surplus surplus, SpaceLimits bounds, long space, long kept) {
         long history = keptHistoryBytes();
         long withCopy = bounds.withRoomForCopy(space).largestWithHistory(space);
-        boolean fitsCopy = surplus.willShrinkTo(withCopy, history);
+        boolean fitsCopy = fitsCopy(surplus, withCopy);
         boolean mayFit = surplus.mayShrinkTo(bounds.largestStore(space), history);
         return new Outlook(
                 surplus.garbageBytes(),
@@ -346,6 +352,17 @@ public final class StorageSpace implements AutoCloseable {
                 mayFit || surplus.mayShrinkTo(bounds.largestStore(space - kept / MARGIN), 0),
                 fitsCopy,
                 surplus.compactionFor(fitsCopy ? withCopy : bounds.largestWithHistory(space), history));
+    }
+
+    /** To find that no copy fits takes a look at the whole history, and may stay true for good. So that answer is reused. */
+    private boolean fitsCopy(Surplus surplus, long largestBytes) {
+        if (checks < nextCheckOfCopy) {
+            return false;
+        } else if (surplus.willShrinkTo(largestBytes, keptHistoryBytes())) {
+            return true;
+        }
+        nextCheckOfCopy = checks + surplus.notesRead() / NOTES_PER_CHECK;
+        return false;
     }
 
     /** Takes the sizes as they will be after a flush. Small writes do not wait for the log or replaced files. */

@@ -267,6 +267,18 @@ class StorageSpaceTest {
     }
 
     @Test
+    void when_aLongHistoryWasReadInVain_then_theNextCheckDoesNotReadItAgain() throws Exception {
+        write(5 * MIB, 1_100, 1);
+        StorageSpace space = space(32 * MIB, "limits.max_store=16MiB");
+        look(space, 4);
+
+        look(space, 14);
+        assertEquals(0, space.room().compactionGoal(), "it has not noticed yet that a copy would fit");
+        look(space, 14);
+        assertTrue(space.room().compactionGoal() > 0);
+    }
+
+    @Test
     void when_otherFilesFillTheDisk_then_historyStaysUnlessThatHelpsOrDeletionsAddToIt() throws Exception {
         write(5 * MIB, 900, 256);
         StorageSpace space = space(400 * MIB, "limits.max_store=8MiB");
