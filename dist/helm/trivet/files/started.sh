@@ -28,8 +28,8 @@ if is_new; then
   tee /tmp/advised ${log:+"$log"} << END
 In Kubernetes (docs/statefulset.md), first get all pods running. If this one still waits:
 - A new cluster from "helm template", Argo CD or kubernetes.yaml, or after a failed install: $kubectl exec $name-0 -- trivet init
-- A quorum runs, but this pod is no member: $kubectl exec $name-0 -- trivet member sync --config /etc/trivet/trivet.yaml
-- Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --config /etc/trivet/trivet.yaml
+- A quorum runs, but this pod is no member: $kubectl exec $name-0 -- trivet member sync --promote --config /etc/trivet/trivet.yaml
+- Most volumes are lost, but POD has its data: $kubectl exec -it POD -- trivet takeover && $kubectl exec POD -- trivet member sync --promote --config /etc/trivet/trivet.yaml
   Empty pods may run meanwhile. Clients and configuration need no change afterwards.
 - All are lost: restore a backup, or install again with the restore values. If those are set already: $kubectl delete configmap $name-formed && $kubectl delete pod -l app=$name
   "trivet init" would start an EMPTY cluster.
