@@ -154,7 +154,7 @@ class ArchiveIT {
             assertFalse(run(page("Verify the archive"), 0).contains("gap:"));
 
             variables.put("AWS_SECRET_ACCESS_KEY", "wrong");
-            Tool refused = archive("run", "--unencrypted");
+            Tool refused = archive("run", "--unencrypted", "--endpoint", variables.get("ENDPOINT"));
             assertEquals(2, refused.exitCode());
             assertTrue(refused.messages().contains("secret access key"), refused.messages());
         }

@@ -64,6 +64,7 @@ class S3ClassPathIT {
                         "run",
                         "s3://bucket",
                         "--unencrypted",
+                        "--endpoint=127.0.0.1:1",
                         "--s3-endpoint=http://127.0.0.1:1"));
         assertEquals(2, started.exitCode(), started::toString);
         assertTrue(started.messages().matches("trivet: there are no credentials for S3.*\n"), started::toString);
